@@ -17,6 +17,13 @@ struct plan {
   bool resumes = false;
   std::unique_ptr<event_source> source; ///< Open at `token.next`.
   source_span span;                     ///< Of that read.
+
+  bool keeps_token() const {
+    return !what.typed.resume.empty() && !what.typed.is_dry_run;
+  }
+
+  /// Whether it reads several partitions as one sequence.
+  bool is_merged() const { return !token.spans.empty(); }
 };
 
 /// Finds the channels, and takes the range from the resume token or else from

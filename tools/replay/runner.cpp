@@ -5,8 +5,6 @@
 
 #include <chrono>
 #include <cstdio>
-#include <iostream>
-#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -15,6 +13,7 @@
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/selection.hpp"
+#include "tools/replay/conclusion.hpp"
 #include "tools/replay/event_target.hpp"
 #include "tools/replay/plan.hpp"
 #include "tools/replay/progress.hpp"
@@ -46,10 +45,11 @@ public:
       outcome = send_missing();
     if (outcome)
       outcome = send_the_rest();
-    if (!outcome || failures() > 0)
+    if (!outcome || token_.done.failures + target_->done().failures > 0)
       if (auto saved = save(); !saved)
         tools::report(saved.error());
-    return conclude(outcome);
+    display_.clear();
+    return conclude(plan_, *target_, {outcome, display_.elapsed_ms(), holes_});
   }
 
 private:
@@ -63,7 +63,7 @@ private:
       total_ = total;
     }
     // The first token fixes the range: a later "--since 1h" would be another.
-    if (keeps_token())
+    if (plan_.keeps_token())
       EVENTD_TRY(save_token(typed_.resume, token_));
     auto so_far = token_.done;
     so_far.failures = 0;
@@ -71,22 +71,12 @@ private:
                               plan_.resumes ? std::optional{token_.output_bytes}
                                             : std::nullopt,
                               [this] { return tell(); });
-    if (!target && keeps_token() && !plan_.resumes)
+    if (!target && plan_.keeps_token() && !plan_.resumes)
       std::remove(typed_.resume.c_str());
     if (!target)
       return target.error();
     target_ = std::move(*target);
     return {};
-  }
-
-  bool keeps_token() const {
-    return !typed_.resume.empty() && !typed_.is_dry_run;
-  }
-
-  bool is_merged() const { return !token_.spans.empty(); }
-
-  uint64_t failures() const {
-    return token_.done.failures + target_->done().failures;
   }
 
   /// Only a channel drops duplicates, and a file may be published to one.
@@ -108,7 +98,7 @@ private:
 
   /// A merged read opens its pieces itself.
   result<void> open_the_rest() {
-    if (!is_merged())
+    if (!plan_.is_merged())
       EVENTD_TRY(source_.open(token_.rest()));
     return {};
   }
@@ -190,7 +180,7 @@ private:
     };
     log_ = {token_.partition, token_.epoch};
     EVENTD_TRY(pass(/*is_retry=*/false, [&] {
-      return is_merged()
+      return plan_.is_merged()
                ? read_merged(source_, token_.spans, {enter, lines, skip_to})
                : for_each_event(source_, lines);
     }));
@@ -275,7 +265,7 @@ private:
          searched_part()},
         has_terminal()));
     }
-    if (!keeps_token() || now_ms < next_token_ms_)
+    if (!plan_.keeps_token() || now_ms < next_token_ms_)
       return {};
     next_token_ms_ = now_ms + token_interval_ms;
     if (target_->done().failures > missing_events_max)
@@ -289,7 +279,7 @@ private:
   }
 
   result<void> save() {
-    if (!keeps_token())
+    if (!plan_.keeps_token())
       return {};
     EVENTD_TRY(target_->sync());
     auto token = token_;
@@ -298,182 +288,6 @@ private:
     token.output_bytes = target_->output_bytes();
     add_missing(token);
     return save_token(typed_.resume, token);
-  }
-
-  void summarize(const counters& all) const {
-    auto seconds
-      = std::max(static_cast<double>(display_.elapsed_ms()), 1.0) / 1'000;
-    auto rate = static_cast<double>(all.events - token_.done.events) / seconds;
-    std::ostringstream text;
-    text << "replayed " << events_text(all.events) << ", " << all.bytes
-         << " bytes, " << failures() << " failures in " << seconds << " s ("
-         << short_number(rate) << " events/s)";
-    say(text.str());
-    if (all.duplicates > 0)
-      say("dropped as duplicates: " + std::to_string(all.duplicates)
-          + "; the channel has already stored events with the same source and "
-            "id, and drops them until its dedup window has passed");
-    if (token_.done.failures > 0)
-      say("earlier failures that cannot be sent again: "
-          + std::to_string(token_.done.failures)
-          + "; the events are gone, or an older replay wrote the token; remove "
-          + typed_.resume + " to start over" + with_another_file(typed_));
-  }
-
-  /// A copy of a busy channel is out of date at once, so it names its end.
-  void say_where_copy_ends() {
-    auto is_bounded = token_.bounds.find("--to ") != std::string::npos
-                      || token_.bounds.find("--until ") != std::string::npos;
-    if (!plan_.what.into || typed_.is_dry_run || is_bounded)
-      return;
-    for (auto rest : token_.rests()) {
-      if (rest.partition == tools::sealed_log)
-        continue;
-      auto end = std::exchange(rest.to, {});
-      rest.from = "latest";
-      auto now = source_.open(rest);
-      auto partition = rest.partition
-                         ? " --partition " + std::to_string(*rest.partition)
-                         : "";
-      auto text = "the copy ends at offset " + end;
-      if (rest.partition)
-        text += " of partition " + std::to_string(*rest.partition);
-      if (auto copied = parse_number(end).value_or(0); now && now->end > copied)
-        text += "; " + events_text(now->end - copied)
-                + " came meanwhile, which begin at --from "
-                + tools::start_text({rest.epoch, end}) + partition;
-      else if (!now)
-        text += "; newer events may have come: " + now.error().detail;
-      say(text);
-    }
-  }
-
-  /// Explains what may surprise in a replay that has reached its end.
-  void add_notes(const counters& all) {
-    if (all == counters{} && !plan_.what.filter.takes_all()
-        && token_.account.filter_errors == 0)
-      say("an event also does not match if it lacks something that the filter "
-          "names, or a cast fails");
-    // Without a filter, an engine or damage, only an erase leaves a hole.
-    if (holes_ > 0 && plan_.what.filter.takes_all() && !token_.partition
-        && token_.spans.empty() && source_.losses().empty())
-      say("note: the range had " + events_text(holes_) + " that were erased");
-    if (auto count = source_.count_scheduled(); count > 0)
-      say("note: the replay leaves out " + events_text(count)
-          + " still delayed; see: eventctl scheduled list " + token_.channel);
-    if (plan_.what.into && plan_.what.channel.name.starts_with("queues/"))
-      say("note: a replay copies, and removes nothing from the queue; to move "
-          "messages, see: eventctl messages move --help");
-    if (all.failures > 0)
-      say(keeps_token() ? "the same command sends only the failed events again"
-                        : "with --resume FILE, a second run sends only the "
-                          "events that have failed");
-  }
-
-  /// A second run need not repeat the flags of the first.
-  bool wants_remains() const {
-    return plan_.what.wants_remains()
-           || token_.bounds.starts_with("--from earliest");
-  }
-
-  /// Returns whether the replay lacks, or may lack, events of its range.
-  bool say_what_is_left_out() const {
-    auto is_short = parse_number(plan_.what.to) > parse_number(token_.to)
-                    && token_.spans.empty();
-    if (is_short)
-      say("note: the channel ends at offset " + token_.to + ", before --to");
-    auto is_unknown = !source_.is_exact();
-    if (is_unknown)
-      say(server_cannot_tell);
-    auto engine = source_.moved_to();
-    if (!engine.empty())
-      say("note: these are only the events from before the channel's move; "
-          "the later ones are in "
-          + engine + ", so read them with --server");
-    return say_omissions(token_.account, wants_remains()) || is_short
-           || is_unknown || !engine.empty();
-  }
-
-  exit_code conclude(const result<void>& outcome) {
-    auto all = target_->done();
-    display_.clear();
-    // A reader such as `head` has had enough.
-    if (!outcome && outcome.error().reason == "BrokenPipe" && !keeps_token())
-      return tools::exit_code_of(outcome.error());
-    if (!typed_.is_dry_run)
-      summarize(all);
-    else if (outcome)
-      std::cout << "would replay "
-                << events_text(all.events - token_.done.events) << '\n';
-    auto losses = source_.losses();
-    for (const auto& x : losses)
-      say("damage: " + x);
-    if (!outcome) {
-      say_omissions(token_.account, wants_remains());
-      return report_stop(outcome.error());
-    }
-    say_where_copy_ends();
-    add_notes(all);
-    auto is_incomplete = say_what_is_left_out();
-    if (failures() > 0)
-      return exit_code::partial;
-    // Nothing is left to resume; a token would make the next run do nothing.
-    if (keeps_token())
-      std::remove(typed_.resume.c_str());
-    return all.duplicates > 0 || !losses.empty()
-               || (is_incomplete && typed_.is_strict)
-             ? exit_code::partial
-             : exit_code::ok;
-  }
-
-  exit_code report_stop(const failure& why) const {
-    auto is_partial = why == ec::shutting_down || why == ec::handler_error;
-    say("stopped before the end: "
-        + (is_partial || why.reason == "SinkFailed" ? why.detail
-                                                    : tools::one_line(why)));
-    if (!typed_.is_dry_run)
-      say(what_next(why));
-    if (why.reason == "OutageTooLong" && plan_.what.sink
-        && target_->first_open())
-      say(std::string{"if the sink fails on that event only, skip it with "}
-          + (keeps_token() ? "--max-wait 10s" : "the next offset in --from"));
-    return is_partial ? exit_code::partial : tools::exit_code_of(why);
-  }
-
-  /// A replay cannot continue where its events are gone.
-  std::string what_next(const failure& why) const {
-    auto is_deleted
-      = why == ec::not_found && !plan_.what.sink && !plan_.what.into;
-    if (is_deleted || why == ec::epoch_mismatch)
-      return "the remaining events are gone with their channel";
-    if (why != ec::offset_trimmed)
-      return how_to_resume();
-    return "retention has overtaken the replay; a new one with --from earliest "
-           "reads what is left"
-           + with_another_file(typed_);
-  }
-
-  std::string how_to_resume() const {
-    if (keeps_token())
-      return "the same command continues from " + typed_.resume;
-    if (is_merged())
-      return "each partition has stopped at its own offset; with --resume "
-             "FILE, a replay can continue from there"
-             + with_another_file(typed_);
-    auto next = std::to_string(target_->first_open().value_or(token_.next));
-    auto words
-      = "continue with --from " + tools::start_text({token_.epoch, next});
-    if (token_.partition)
-      words += " --partition " + tools::partition_word(*token_.partition);
-    words += " --to " + token_.to;
-    if (typed_.last || !typed_.since.empty())
-      words += " in place of --since or --last";
-    if (!typed_.until.empty())
-      words += ", without --until";
-    if (!typed_.into.empty())
-      words += ". If the log has an id twice, only --resume copies both across "
-               "a stop";
-    return words + with_another_file(typed_);
   }
 
   const plan& plan_;
