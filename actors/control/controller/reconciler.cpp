@@ -800,7 +800,7 @@ void reconciler::record(const stored_object& about, const incident& what) {
     tasks_.add(write(x->first, x->second));
 }
 
-/// Records an Event when an object fails, and when it is ready again.
+/// Records an Event when an object fails, and when that has passed.
 void reconciler::record_readiness(const std::string& key,
                                   const json::object& before,
                                   const json::object& now) {
@@ -815,7 +815,7 @@ void reconciler::record_readiness(const std::string& key,
     if (auto event = kind_of_key(key)->ready_event; !event.reason.empty())
       record(key, false, std::string{event.reason}, std::string{event.message});
   if (status == "True" && string_at(was, "status") == "False")
-    record(key, false, type, "it is " + ascii::lower(type) + " again");
+    record(key, false, type, "it is now " + ascii::lower(type));
   else if (status == "False" && has_changed)
     record(key, true, std::string{string_at(is, "reason")},
            std::string{string_at(is, "message")});
