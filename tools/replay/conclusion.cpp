@@ -175,15 +175,26 @@ private:
 
   /// A replay cannot continue where its events are gone.
   std::string what_next(const failure& why) const {
-    auto is_deleted
-      = why == ec::not_found && !plan_.what.sink && !plan_.what.into;
-    if (is_deleted || why == ec::epoch_mismatch)
-      return "the remaining events are gone with their channel";
+    // A proxy may answer 404 too, while the server is away.
+    if (why == ec::not_found && !plan_.what.sink && !plan_.what.into)
+      return "if the channel was deleted, the remaining events are gone; "
+             "otherwise "
+             + how_to_resume();
+    if (why == ec::epoch_mismatch)
+      return "the channel now has another log, so this replay cannot continue"
+             + (plan_.is_merged() ? "" : " at offset " + next_offset());
     if (why != ec::offset_trimmed)
       return how_to_resume();
-    return "retention has overtaken the replay; a new one with --from earliest "
-           "reads what is left"
-           + with_another_file(typed_);
+    return "retention has overtaken the replay; to read what is left, "
+           + (plan_.keeps_token() ? "remove " + typed_.resume + " and " : "")
+           + "use --from earliest" + with_another_file(typed_)
+           + (plan_.is_merged()
+                ? ". That repeats what was read from the other partitions"
+                : "");
+  }
+
+  std::string next_offset() const {
+    return std::to_string(target_.first_open().value_or(token_.next));
   }
 
   std::string how_to_resume() const {
@@ -193,9 +204,8 @@ private:
       return "each partition has stopped at its own offset; with --resume "
              "FILE, a replay can continue from there"
              + with_another_file(typed_);
-    auto next = std::to_string(target_.first_open().value_or(token_.next));
-    auto words
-      = "continue with --from " + tools::start_text({token_.epoch, next});
+    auto words = "continue with --from "
+                 + tools::start_text({token_.epoch, next_offset()});
     if (token_.partition)
       words += " --partition " + tools::partition_word(*token_.partition);
     words += " --to " + token_.to;

@@ -155,7 +155,7 @@ TEST_CASE("a replay goes on where the connection broke, in the same epoch",
   CHECK(server.seen().at(1).find("from=2&to=5&epoch=3") != std::string::npos);
 }
 
-TEST_CASE("a replay whose events are gone does not advise to continue",
+TEST_CASE("a replay advises to continue only if its events may be there",
           "[replay][runner]") {
   auto told_after = [](unsigned status, const std::string& code) {
     fake_server server{[&](const fake_server::request& x) {
@@ -171,12 +171,13 @@ TEST_CASE("a replay whose events are gone does not advise to continue",
     auto* before = std::cerr.rdbuf(told.rdbuf());
     replay::run(to_file(server, file));
     std::cerr.rdbuf(before);
-    CHECK_FALSE(told.str().contains("continue with"));
+    CHECK(told.str().contains("continue with") == (status == 404));
     return told.str();
   };
   CHECK(told_after(410, "offset_trimmed").contains("--from earliest"));
-  CHECK(told_after(410, "epoch_mismatch").contains("gone with their channel"));
-  CHECK(told_after(404, "not_found").contains("gone with their channel"));
+  CHECK(
+    told_after(410, "epoch_mismatch").contains("cannot continue at offset 2"));
+  CHECK(told_after(404, "not_found").contains("if the channel was deleted"));
 }
 
 TEST_CASE("a replay ends at the end the log had when it began",
