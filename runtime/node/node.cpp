@@ -30,6 +30,7 @@
 #include "runtime/cluster/tls.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
 #include "runtime/extensions/queues/view.hpp"
+#include "runtime/gateway/bus/read_ahead.hpp"
 #include "runtime/gateway/server/worker.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/kube_files.hpp"
@@ -105,8 +106,8 @@ system_config::system_config() {
 
 node::node(const config& settings)
   : settings_(settings),
-    spans_(otlp::start_export(server_options_of(settings).node_id,
-                              settings.proxy)),
+    spans_(
+      otlp::start_export(server_options_of(settings).node_id, settings.proxy)),
     started_us_(steady_us()),
     stats_(std::make_shared<actors::node_stats>(settings.memory_bytes_max)),
     tail_(std::make_shared<storage::tail_cache>(
@@ -394,10 +395,12 @@ result<void> node::has_leaders() const {
 
 actors::node_usage node::usage() const {
   const auto& memory = *stats_->memory;
-  return {memory.heap_bytes(), memory.pressure_bytes(),
+  return {memory.heap_bytes(),
+          memory.pressure_bytes(),
           memory.is_under_pressure(),
           static_cast<uint64_t>(steady_us() - started_us_) / 1'000,
-          history_->own(), expiry_warnings()};
+          history_->own(),
+          expiry_warnings()};
 }
 
 std::vector<std::string> node::expiry_warnings() const {
@@ -443,6 +446,9 @@ void node::serve() {
     link_ ? link_.handle() : caf::actor{}, map_, reserve_, queues_->members});
   wiring.erasers = [this] { return erasers(); };
   wiring.erases = [stats = stats_] { return stats->erases.load(); };
+  if (usable_cores() < read_ahead::ample_cores)
+    wiring.competing_events
+      = [stats = stats_] { return stats->events_committed.load(); };
   wiring.ready = [this] { return is_ready(); };
   wiring.started = [this] { return has_started(); };
   wiring.is_behind = [map = map_] { return map->is_behind(); };

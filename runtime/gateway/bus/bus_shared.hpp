@@ -75,6 +75,9 @@ struct bus_wiring {
   std::function<std::map<uint64_t, actors::eraser_actor>()> erasers;
   /// Returns how many erases this node has confirmed.
   std::function<uint64_t()> erases = [] { return uint64_t{0}; };
+  /// Returns how many events this node has stored. It is null if the node has
+  /// enough cores for both publishers and a replay at full speed.
+  std::function<uint64_t()> competing_events;
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
   std::vector<actors::reader_actor> readers; ///< Of this node.
   std::function<cluster_figures()> figures;

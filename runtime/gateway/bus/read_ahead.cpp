@@ -119,15 +119,32 @@ read_ahead::read(actors::read_request request) {
     drop_first();
   } else {
     drop();
+    if (plan_ && !is_slow_)
+      request = plan_(request.from).value_or(request);
     piece = co_await bus_.read(channel_, std::move(request), index_);
   }
   answered_at_ = wakeup::clock::now();
   co_return std::move(*piece);
 }
 
+/// Without prefetching, the READER and the I/O thread take turns. That leaves a
+/// core free, which a publish gets at once.
+bool read_ahead::would_delay_publishers() {
+  const auto& count_events = bus_.shared().wiring.competing_events;
+  if (!count_events)
+    return false;
+  auto now = wakeup::clock::now();
+  auto count = count_events();
+  if (std::exchange(competing_events_, count).value_or(count) != count)
+    gives_way_until_ = now + lifetime_;
+  return now < gives_way_until_;
+}
+
 void read_ahead::begin(actors::read_request request) {
+  if (is_slow_ || would_delay_publishers())
+    return;
   auto next = std::make_shared<fetch>(*this, request);
-  if (is_slow_ || !next->try_hold(request.bytes_max))
+  if (!next->try_hold(request.bytes_max))
     return;
   fetches_.push_back(next);
   spawn(bus_.context(),

@@ -140,3 +140,52 @@ TEST_CASE_METHOD(read_ahead_fixture,
   }
   wait_for_free_memory();
 }
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "with few cores, nothing is prefetched while others publish",
+                 "[bus]") {
+  uint64_t stored = 7;
+  shared.wiring.competing_events = [&stored] { return stored; };
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  prefetch_and_publish(reader);
+  CHECK(events_read(reader) == 1);
+  wait_for_free_memory();
+  ++stored;
+  for (int i = 0; i < 2; ++i) {
+    run(prefetch(reader));
+    CHECK(pool.used() == 0);
+  }
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "prefetching resumes when the publishers pause", "[bus]") {
+  uint64_t stored = 0;
+  shared.wiring.competing_events = [&stored] { return stored; };
+  read_ahead reader{bus, "prod/orders", nullptr, 1ms};
+  REQUIRE(publish("a"));
+  // A prefetch asks for the count of erases when it begins.
+  auto has_begun = false;
+  shared.wiring.erases = [&has_begun] { return has_begun = true; };
+  auto prefetches_at = [&](uint64_t offset) {
+    has_begun = false;
+    request.from = log_offset{offset};
+    run(prefetch(reader));
+    return has_begun;
+  };
+  CHECK(prefetches_at(0));
+  ++stored;
+  CHECK_FALSE(prefetches_at(1));
+  std::this_thread::sleep_for(2ms);
+  CHECK(prefetches_at(0));
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "a piece that was not prefetched follows the plan, too",
+                 "[bus]") {
+  REQUIRE(publish("a"));
+  REQUIRE(publish("b"));
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  reader.stay_ahead(
+    [](log_offset from) { return actors::read_request{from, 1, 1'000}; });
+  CHECK(events_read(reader) == 1);
+}
