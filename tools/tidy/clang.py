@@ -14,6 +14,8 @@ def gcc_folder() -> Path:
 
 
 FLAGS = ("-std=c++23", f"--gcc-install-dir={gcc_folder()}", f"-I{ROOT}",
+         # Clang 22 rejects how Debian 13's fmt checks format strings.
+         "-DFMT_CONSTEVAL=",
          *(f'-DEVENTD_{x}=""' for x in (
              "VERSION", "BIN_DIR", "GOLDEN_DIR", "SAMPLES_DIR",
              "SCENARIO_DIR")))
