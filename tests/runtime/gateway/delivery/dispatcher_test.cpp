@@ -22,10 +22,10 @@ struct dispatcher_fixture : tests::gateway_fixture {
     caf::anon_send_exit(sender, caf::exit_reason::user_shutdown);
   }
 
-  result<actors::delivery_outcome> deliver(const std::string& target,
-                                           int64_t timeout_ms = 5'000,
-                                           const std::string& data = "{}",
-                                           const std::string& ca = {}) {
+  result<actors::delivery_outcome>
+  deliver_via_sender(const std::string& target, int64_t timeout_ms = 5'000,
+                     const std::string& data = "{}",
+                     const std::string& ca = {}) {
     actors::delivery_request request;
     request.namespace_name = "prod";
     request.target = target;
@@ -65,7 +65,7 @@ TEST_CASE_METHOD(dispatcher_fixture,
                  "[gateway][dispatcher]") {
   scripted_server sink{{answer("HTTP/1.1 429 Slow\r\nRetry-After: 7\r\n"
                                "Content-Length: 5\r\n\r\nlater")}};
-  auto out = deliver(sink.url("/in"));
+  auto out = deliver_via_sender(sink.url("/in"));
   REQUIRE(out.has_value());
   CHECK(out->status == 429);
   CHECK(out->retry_after_ms == 7'000);
@@ -79,14 +79,14 @@ TEST_CASE_METHOD(dispatcher_fixture,
   scripted_server sink{{answer("HTTP/1.1 503 Busy\r\n"
                                "Retry-After: Sun, 06 Nov 1994 08:49:47 GMT\r\n"
                                "Content-Length: 0\r\n\r\n")}};
-  CHECK(deliver(sink.url())->retry_after_ms == 10'000);
+  CHECK(deliver_via_sender(sink.url())->retry_after_ms == 10'000);
 }
 
 TEST_CASE_METHOD(dispatcher_fixture,
                  "an attempt is not counted here: its subscription counts it",
                  "[gateway][dispatcher]") {
   scripted_server sink{{answer("HTTP/1.1 204 X\r\n\r\n")}};
-  CHECK(deliver(sink.url())->status == 204);
+  CHECK(deliver_via_sender(sink.url())->status == 204);
   CHECK(stats->deliveries == 0);
   CHECK(stats->deliveries_failed == 0);
   CHECK(stats->delivery_duration.bucket(0) == 0);
@@ -96,11 +96,11 @@ TEST_CASE_METHOD(dispatcher_fixture,
                  "no answer is an outcome with words, not a failure",
                  "[gateway][dispatcher]") {
   scripted_server sink{{answer("")}};
-  auto silent = deliver(sink.url(), 100);
+  auto silent = deliver_via_sender(sink.url(), 100);
   REQUIRE(silent.has_value());
   CHECK(silent->status == 0);
   CHECK_FALSE(silent->error.empty());
-  auto bad = deliver("ftp://sink/");
+  auto bad = deliver_via_sender("ftp://sink/");
   REQUIRE(bad.has_value());
   CHECK(bad->status == 0);
   CHECK(bad->error == "only http and https URLs can be called");
@@ -116,13 +116,13 @@ TEST_CASE_METHOD(dispatcher_fixture,
   auto taken = side.runs(answer("HTTP/1.1 204 X\r\n\r\n"));
   scripted_server sink{{taken, taken, taken}};
   auto url = "https://127.0.0.1:" + std::to_string(sink.port()) + "/";
-  CHECK(deliver(url, 5'000, "{}", ours.ca())->status == 204);
-  auto refused = deliver(url, 5'000, "{}", other.ca());
+  CHECK(deliver_via_sender(url, 5'000, "{}", ours.ca())->status == 204);
+  auto refused = deliver_via_sender(url, 5'000, "{}", other.ca());
   CHECK(refused->status == 0);
   CHECK(refused->error
         == "the certificate of 127.0.0.1 is not signed by one of the given CA "
            "certificates");
-  CHECK(deliver(url)->error
+  CHECK(deliver_via_sender(url)->error
         == "the certificate of 127.0.0.1 is not signed by a known CA; "
            "set CACerts");
 }
@@ -130,12 +130,13 @@ TEST_CASE_METHOD(dispatcher_fixture,
 TEST_CASE_METHOD(dispatcher_fixture,
                  "a target that is a channel here is appended without network",
                  "[gateway][dispatcher]") {
-  auto out = deliver(local);
+  auto out = deliver_via_sender(local);
   REQUIRE(out.has_value());
   CHECK(out->status == 202);
   REQUIRE(stored() == 1);
   CHECK(log->events[0][0].id() == "e1");
-  CHECK(deliver("http://nothing-kn-channel.prod.svc.cluster.local/")->status
+  CHECK(deliver_via_sender("http://nothing-kn-channel.prod.svc.cluster.local/")
+          ->status
         == 404);
 }
 
@@ -143,7 +144,7 @@ TEST_CASE("a channel's public address is appended to without network",
           "[gateway][dispatcher]") {
   dispatcher_fixture node{
     runtime::web_config{"https://events.example.com", {}}};
-  auto out = node.deliver("https://events.example.com/prod/orders");
+  auto out = node.deliver_via_sender("https://events.example.com/prod/orders");
   REQUIRE(out.has_value());
   CHECK(out->status == 202);
   CHECK(node.stored() == 1);
@@ -154,7 +155,7 @@ TEST_CASE_METHOD(dispatcher_fixture,
                  "[gateway][dispatcher]") {
   CHECK(gate->drain(std::chrono::seconds{5}));
   scripted_server sink{{answer("HTTP/1.1 204 X\r\n\r\n")}};
-  CHECK(deliver(sink.url()).error() == ec::shutting_down);
+  CHECK(deliver_via_sender(sink.url()).error() == ec::shutting_down);
 }
 
 TEST_CASE_METHOD(dispatcher_fixture,
@@ -167,7 +168,7 @@ TEST_CASE_METHOD(dispatcher_fixture,
     peer.is_at_end();
   }}};
   auto out = std::async(std::launch::async,
-                        [&] { return deliver(sink.url(), 60'000); });
+                        [&] { return deliver_via_sender(sink.url(), 60'000); });
   asked.get_future().get();
   CHECK_FALSE(gate->drain(std::chrono::milliseconds{50}));
   gate->stop();
@@ -181,9 +182,9 @@ TEST_CASE("deliveries are spread over workers by target and all answered",
   } node;
   for (int i = 0; i < 4; ++i) {
     scripted_server sink{{answer("HTTP/1.1 204 X\r\n\r\n")}};
-    CHECK(node.deliver(sink.url())->status == 204);
+    CHECK(node.deliver_via_sender(sink.url())->status == 204);
   }
-  CHECK(node.deliver(local)->status == 202);
+  CHECK(node.deliver_via_sender(local)->status == 202);
 }
 
 TEST_CASE_METHOD(dispatcher_fixture,
@@ -201,15 +202,16 @@ TEST_CASE_METHOD(dispatcher_fixture,
     answer("HTTP/1.1 204 X\r\n\r\n")(peer);
   }}};
   scripted_server quick{{answer("HTTP/1.1 204 X\r\n\r\n")}};
-  auto first = std::async(std::launch::async,
-                          [&] { return deliver(slow.url(), 60'000, large); });
+  auto first = std::async(std::launch::async, [&] {
+    return deliver_via_sender(slow.url(), 60'000, large);
+  });
   asked.get_future().get();
-  auto beyond = deliver(slow.url(), 60'000, large);
+  auto beyond = deliver_via_sender(slow.url(), 60'000, large);
   REQUIRE_FALSE(beyond.has_value());
   CHECK(beyond.error() == ec::overloaded);
   CHECK(beyond.error().detail.find("to it") != std::string::npos);
-  CHECK(deliver(quick.url(), 60'000, large)->status == 204);
+  CHECK(deliver_via_sender(quick.url(), 60'000, large)->status == 204);
   enough.set_value();
   CHECK(first.get()->status == 204);
-  CHECK(deliver(slow.url(), 60'000, large)->status == 204);
+  CHECK(deliver_via_sender(slow.url(), 60'000, large)->status == 204);
 }
