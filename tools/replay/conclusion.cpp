@@ -9,6 +9,9 @@
 #include <sstream>
 #include <utility>
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include "tools/client/problem.hpp"
 #include "tools/client/selection.hpp"
 #include "tools/replay/progress.hpp"
@@ -28,6 +31,9 @@ public:
   exit_code tell() {
     const auto& outcome = end_.outcome;
     auto all = target_.done();
+    if (!end_.saved
+        && (outcome || outcome.error().detail != end_.saved.error().detail))
+      tools::report(end_.saved.error());
     // A reader such as `head` has had enough.
     if (!outcome && outcome.error().reason == "BrokenPipe"
         && !plan_.keeps_token())
@@ -71,6 +77,9 @@ private:
          << " bytes, " << failures() << " failures in " << seconds << " s ("
          << short_number(rate) << " events/s)";
     say(text.str());
+    if (writes_to_stdout() && token_.done.events > 0)
+      say("note: earlier runs wrote the first "
+          + events_text(token_.done.events) + ", and this one only the rest");
     if (all.duplicates > 0)
       say("dropped as duplicates: " + std::to_string(all.duplicates)
           + "; the channel has already stored events with the same source and "
@@ -187,9 +196,11 @@ private:
       return how_to_resume();
     return "retention has overtaken the replay; to read what is left, "
            + (plan_.keeps_token() ? "remove " + typed_.resume + " and " : "")
-           + "use --from earliest" + with_another_file(typed_)
+           + "use --from earliest"
+           + (plan_.is_merged() ? "" : " --to " + token_.to)
+           + in_place_of_bounds(typed_) + with_another_file(typed_)
            + (plan_.is_merged()
-                ? ". That repeats what was read from the other partitions"
+                ? "; that repeats what was read from the other partitions"
                 : "");
   }
 
@@ -197,9 +208,23 @@ private:
     return std::to_string(target_.first_open().value_or(token_.next));
   }
 
+  bool writes_to_stdout() const { return typed_.output == "-"; }
+
+  std::string how_to_use_token() const {
+    auto words = "the same command continues from " + typed_.resume;
+    // A file of --output is cut back to what the token knows.
+    if (!end_.saved && (typed_.output.empty() || writes_to_stdout()))
+      words += ", which is out of date, so it repeats some events";
+    struct stat out{};
+    if (writes_to_stdout() && ::fstat(STDOUT_FILENO, &out) == 0
+        && S_ISREG(out.st_mode))
+      words += "; append with >>, because > would empty the file";
+    return words;
+  }
+
   std::string how_to_resume() const {
     if (plan_.keeps_token())
-      return "the same command continues from " + typed_.resume;
+      return how_to_use_token();
     if (plan_.is_merged())
       return "each partition has stopped at its own offset; with --resume "
              "FILE, a replay can continue from there"
@@ -208,14 +233,12 @@ private:
                  + tools::start_text({token_.epoch, next_offset()});
     if (token_.partition)
       words += " --partition " + tools::partition_word(*token_.partition);
-    words += " --to " + token_.to;
-    if (typed_.last || !typed_.since.empty())
-      words += " in place of --since or --last";
-    if (!typed_.until.empty())
-      words += ", without --until";
+    words += " --to " + token_.to + in_place_of_bounds(typed_);
+    if (failures() > 0)
+      words += " (this omits the events that failed before that offset)";
     if (!typed_.into.empty())
-      words += ". If the log has an id twice, only --resume copies both across "
-               "a stop";
+      words += " (if the log has an id twice, only --resume copies both across "
+               "a stop)";
     return words + with_another_file(typed_);
   }
 

@@ -14,6 +14,7 @@ namespace eventd::replay {
 /// How a run has ended.
 struct run_end {
   result<void> outcome;
+  result<void> saved; ///< The last write of the resume token.
   int64_t elapsed_ms = 0;
   uint64_t holes = 0; ///< Offsets of its range that had no event.
 };

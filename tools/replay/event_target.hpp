@@ -64,6 +64,10 @@ public:
   /// Returns the first event that is neither delivered nor given up.
   virtual std::optional<uint64_t> first_open() const { return std::nullopt; }
 
+  /// Forgets the events from `first_open` on, if none of them has arrived and
+  /// the target cannot take them. Returns whether it has.
+  virtual bool drop_open() { return false; }
+
   /// Returns the events of this pass that are on their way, and with --resume
   /// also those that were given up.
   virtual std::vector<event_place> missing() const { return {}; }

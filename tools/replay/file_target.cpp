@@ -52,6 +52,15 @@ public:
     return synced_;
   }
 
+  bool drop_open() override {
+    if (!is_taken_back_)
+      return false;
+    buffer_.clear();
+    waiting_ = 0;
+    first_open_.reset();
+    return true;
+  }
+
   uint64_t output_bytes() const override { return written_; }
   std::optional<uint64_t> first_open() const override { return first_open_; }
   counters done() const override { return done_; }
@@ -68,13 +77,15 @@ private:
     struct stat now{};
     auto end = ::lseek(fd_, 0, SEEK_CUR);
     auto begin = end - static_cast<off_t>(begun_);
-    if (begin >= 0 && ::fstat(fd_, &now) == 0 && now.st_size == end
-        && ::ftruncate(fd_, begin) == 0
-        && ::lseek(fd_, begin, SEEK_SET) == begin)
+    is_taken_back_ = begin >= 0 && ::fstat(fd_, &now) == 0 && now.st_size == end
+                     && ::ftruncate(fd_, begin) == 0
+                     && ::lseek(fd_, begin, SEEK_SET) == begin;
+    if (is_taken_back_)
       begun_ = 0;
   }
 
   result<void> write_out() {
+    is_taken_back_ = false;
     auto bytes = buffer_.size();
     while (begun_ < bytes) {
       auto n = ::write(fd_, buffer_.data() + begun_, bytes - begun_);
@@ -107,8 +118,9 @@ private:
   std::string path_;
   int fd_;
   uint64_t written_;
-  uint64_t waiting_ = 0; ///< Events in the buffer.
-  size_t begun_ = 0; ///< Bytes of them that are in the file already.
+  uint64_t waiting_ = 0;       ///< Events in the buffer.
+  size_t begun_ = 0;           ///< Bytes of them that are in the file already.
+  bool is_taken_back_ = false; ///< The last write has failed without a trace.
   std::string buffer_;
 };
 
@@ -129,8 +141,8 @@ make_file_target(const std::string& path, const counters& so_far,
     if (fd < 0)
       return wrong();
   }
-  auto target
-    = std::make_unique<file_target>(path, fd, so_far, output_bytes.value_or(0));
+  auto target = std::make_unique<file_target>(path == "-" ? "stdout" : path, fd,
+                                              so_far, output_bytes.value_or(0));
   if (path != "-" && output_bytes) {
     struct stat now{};
     if (::fstat(fd, &now) != 0)

@@ -130,7 +130,7 @@ result<void> plan_the_rest(plan& x) {
   if (!opened && opened.error() == ec::offset_trimmed)
     say("to send the events that are left, remove " + x.what.typed.resume
         + " and use --from earliest --to " + x.token.to
-        + with_another_file(x.what.typed));
+        + in_place_of_bounds(x.what.typed) + with_another_file(x.what.typed));
   return opened;
 }
 

@@ -291,8 +291,17 @@ void name_command(resume_token& token, const options& now) {
 std::string with_another_file(const raw_options& typed) {
   return typed.output.empty() || typed.output == "-"
            ? ""
-           : ", and with another --output, because a new replay overwrites "
+           : "; choose another --output, because a new replay overwrites "
                + typed.output;
+}
+
+std::string in_place_of_bounds(const raw_options& typed) {
+  std::string words;
+  if (typed.last || !typed.since.empty())
+    words += " in place of --since or --last";
+  if (!typed.until.empty())
+    words += ", without --until";
+  return words;
 }
 
 result<void> check_matches(const resume_token& token, const options& now) {

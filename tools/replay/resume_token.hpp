@@ -69,6 +69,9 @@ void name_command(resume_token& token, const options& now);
 /// Returns the end of an advice to start again, so that it loses no export.
 std::string with_another_file(const raw_options& typed);
 
+/// Follows advice to use --from and --to, which exclude other flags.
+std::string in_place_of_bounds(const raw_options& typed);
+
 /// Whether the token belongs to this command line.
 /// @errors `ec::invalid_config`, with what differs.
 result<void> check_matches(const resume_token& token, const options& now);

@@ -45,11 +45,16 @@ public:
       outcome = send_missing();
     if (outcome)
       outcome = send_the_rest();
+    // On a full disk, the token can still tell how far the file has come.
+    if (auto first = target_->first_open();
+        first && !plan_.is_merged() && target_->drop_open())
+      token_.next = *first;
+    result<void> saved;
     if (!outcome || token_.done.failures + target_->done().failures > 0)
-      if (auto saved = save(); !saved)
-        tools::report(saved.error());
+      saved = save();
     display_.clear();
-    return conclude(plan_, *target_, {outcome, display_.elapsed_ms(), holes_});
+    return conclude(plan_, *target_,
+                    {outcome, saved, display_.elapsed_ms(), holes_});
   }
 
 private:

@@ -55,6 +55,22 @@ it('after a failed write, the file ends where the advice continues', async (at) 
   has(next, (count) => count > 0);
 });
 
+it('after a full disk, --resume appends each event to stdout once', async (at) => {
+  const { file } = await stage(at, 0);
+  for (const first of [0, 100, 200])
+    await at.publish(range(100, first).map((id) => event(id, { data: 'x'.repeat(8_000) })));
+  const append = (limit) => promisify(execFile)('bash', ['-c', `trap '' XFSZ; ulimit -f ${limit}; exec "$@" >>"$0"`, file,
+    join(binDir, 'replay'), at.channel, '--server', at.node.url, '--resume', `${file}.token`]).catch((failed) => failed);
+  has((await append(1500)).stderr, /stdout: File too large.*\nthe same command continues from \S+ append with >>/);
+  has((await append('unlimited')).stderr, /earlier runs wrote the first \d+ events/);
+  has(readFileSync(file, 'utf8').trimEnd().split('\n').map((line) => Number(JSON.parse(line).id)), range(300));
+});
+
+it('the advice to continue says that it omits failed events', async (at) => {
+  const { replay, url } = await stage(at, 4, (id) => [204, 400, 204, 401][id]);
+  has(await replay('--channel c --sink', url), { err: /continue with --from \d+:3 --to 4 \(this omits the events that failed/ });
+});
+
 it('--through sends the range, and names the command for its failures', async (at) => {
   const { replay, subscribe, ids } = await stage(at, 6, (id) => id === 4 ? 400 : 204);
   await subscribe();
