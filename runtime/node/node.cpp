@@ -106,8 +106,8 @@ system_config::system_config() {
 
 node::node(const config& settings)
   : settings_(settings),
-    spans_(
-      otlp::start_export(server_options_of(settings).node_id, settings.proxy)),
+    spans_(otlp::start_export(server_options_of(settings).node_id,
+                              settings.proxy)),
     started_us_(steady_us()),
     stats_(std::make_shared<actors::node_stats>(settings.memory_bytes_max)),
     tail_(std::make_shared<storage::tail_cache>(
@@ -395,12 +395,10 @@ result<void> node::has_leaders() const {
 
 actors::node_usage node::usage() const {
   const auto& memory = *stats_->memory;
-  return {memory.heap_bytes(),
-          memory.pressure_bytes(),
+  return {memory.heap_bytes(), memory.pressure_bytes(),
           memory.is_under_pressure(),
           static_cast<uint64_t>(steady_us() - started_us_) / 1'000,
-          history_->own(),
-          expiry_warnings()};
+          history_->own(), expiry_warnings()};
 }
 
 std::vector<std::string> node::expiry_warnings() const {
