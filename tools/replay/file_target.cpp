@@ -120,7 +120,7 @@ private:
   uint64_t written_;
   uint64_t waiting_ = 0;       ///< Events in the buffer.
   size_t begun_ = 0;           ///< Bytes of them that are in the file already.
-  bool is_taken_back_ = false; ///< The last write has failed without a trace.
+  bool is_taken_back_ = false; ///< The last write failed, and was undone.
   std::string buffer_;
 };
 

@@ -800,7 +800,7 @@ void reconciler::record(const stored_object& about, const incident& what) {
     tasks_.add(write(x->first, x->second));
 }
 
-/// Records an Event when an object fails, and when that has passed.
+/// Records an Event when an object fails, and when it recovers.
 void reconciler::record_readiness(const std::string& key,
                                   const json::object& before,
                                   const json::object& now) {
