@@ -4,7 +4,9 @@
 #include "tools/replay/conclusion.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
+#include <cstring>
 #include <iostream>
 #include <sstream>
 #include <utility>
@@ -21,6 +23,11 @@ namespace eventd::replay {
 namespace {
 
 using tools::exit_code;
+
+bool is_stdout(mode_t type) {
+  struct stat out{};
+  return ::fstat(STDOUT_FILENO, &out) == 0 && (out.st_mode & S_IFMT) == type;
+}
 
 class conclusion {
 public:
@@ -55,9 +62,12 @@ public:
     auto is_incomplete = say_what_is_left_out();
     if (failures() > 0)
       return exit_code::partial;
-    // Nothing is left to resume; a token would make the next run do nothing.
-    if (plan_.keeps_token())
-      std::remove(typed_.resume.c_str());
+    // Nothing is left to resume; the next run must not find a token.
+    if (plan_.keeps_token() && std::remove(typed_.resume.c_str()) != 0
+        && errno != ENOENT)
+      say("warning: cannot remove " + typed_.resume + ": "
+          + std::strerror(errno)
+          + "; remove it yourself, or the same command repeats events");
     return all.duplicates > 0 || !losses.empty()
                || (is_incomplete && typed_.is_strict)
              ? exit_code::partial
@@ -77,7 +87,7 @@ private:
          << " bytes, " << failures() << " failures in " << seconds << " s ("
          << short_number(rate) << " events/s)";
     say(text.str());
-    if (writes_to_stdout() && token_.done.events > 0)
+    if (writes_to_stdout() && token_.done.events > 0 && !token_.is_running)
       say("note: earlier runs wrote the first "
           + events_text(token_.done.events) + ", and this one only the rest");
     if (all.duplicates > 0)
@@ -87,8 +97,8 @@ private:
     if (token_.done.failures > 0)
       say("earlier failures that cannot be sent again: "
           + std::to_string(token_.done.failures)
-          + "; the events are gone, or an older replay wrote the token; remove "
-          + typed_.resume + " to start over" + with_another_file(typed_));
+          + "; the events are gone, or an older replay wrote the token; "
+          + how_to_start_over(typed_));
   }
 
   /// A copy of a busy channel is out of date at once, so it names its end.
@@ -174,6 +184,9 @@ private:
                                                     : tools::one_line(why)));
     if (!typed_.is_dry_run)
       say(what_next(why));
+    if (writes_to_stdout() && is_stdout(S_IFIFO))
+      say("warning: what went into the pipe counts as written; if its reader "
+          "has lost events, start over, preferably with --output FILE");
     if (why.reason == "OutageTooLong" && plan_.what.sink
         && target_.first_open())
       say(std::string{"if the sink fails on that event only, skip it with "}
@@ -191,21 +204,15 @@ private:
              + how_to_resume();
     if (why == ec::epoch_mismatch)
       return "the channel now has another log, so this replay cannot continue"
-             + (plan_.is_merged() ? "" : " at offset " + next_offset());
-    if (why != ec::offset_trimmed)
-      return how_to_resume();
-    return "retention has overtaken the replay; to read what is left, "
-           + (plan_.keeps_token() ? "remove " + typed_.resume + " and " : "")
-           + "use --from earliest"
-           + (plan_.is_merged() ? "" : " --to " + token_.to)
-           + in_place_of_bounds(typed_) + with_another_file(typed_)
-           + (plan_.is_merged()
-                ? "; that repeats what was read from the other partitions"
-                : "");
+             + (plan_.is_merged()
+                  ? ""
+                  : " at offset " + std::to_string(next_offset()));
+    return why == ec::offset_trimmed ? after_retention(plan_, next_offset())
+                                     : how_to_resume();
   }
 
-  std::string next_offset() const {
-    return std::to_string(target_.first_open().value_or(token_.next));
+  uint64_t next_offset() const {
+    return target_.first_open().value_or(token_.next);
   }
 
   bool writes_to_stdout() const { return typed_.output == "-"; }
@@ -213,11 +220,9 @@ private:
   std::string how_to_use_token() const {
     auto words = "the same command continues from " + typed_.resume;
     // A file of --output is cut back to what the token knows.
-    if (!end_.saved && (typed_.output.empty() || writes_to_stdout()))
+    if (!end_.saved && !typed_.writes_a_file())
       words += ", which is out of date, so it repeats some events";
-    struct stat out{};
-    if (writes_to_stdout() && ::fstat(STDOUT_FILENO, &out) == 0
-        && S_ISREG(out.st_mode))
+    if (writes_to_stdout() && is_stdout(S_IFREG))
       words += "; append with >>, because > would empty the file";
     return words;
   }
@@ -229,8 +234,9 @@ private:
       return "each partition has stopped at its own offset; with --resume "
              "FILE, a replay can continue from there"
              + with_another_file(typed_);
-    auto words = "continue with --from "
-                 + tools::start_text({token_.epoch, next_offset()});
+    auto words
+      = "continue with --from "
+        + tools::start_text({token_.epoch, std::to_string(next_offset())});
     if (token_.partition)
       words += " --partition " + tools::partition_word(*token_.partition);
     words += " --to " + token_.to + in_place_of_bounds(typed_);

@@ -144,14 +144,6 @@ make_file_target(const std::string& path, const counters& so_far,
   auto target = std::make_unique<file_target>(path == "-" ? "stdout" : path, fd,
                                               so_far, output_bytes.value_or(0));
   if (path != "-" && output_bytes) {
-    struct stat now{};
-    if (::fstat(fd, &now) != 0)
-      return wrong();
-    if (static_cast<uint64_t>(now.st_size) < *output_bytes)
-      return failure{ec::io_error,
-                     path + " is shorter than the resume token says: it holds "
-                       + std::to_string(now.st_size) + " bytes, not "
-                       + std::to_string(*output_bytes)};
     auto end = static_cast<off_t>(*output_bytes);
     if (::ftruncate(fd, end) != 0 || ::lseek(fd, end, SEEK_SET) != end)
       return wrong();

@@ -44,6 +44,8 @@ struct raw_options {
   bool lists = false;
   std::string follow = {};
   std::string cancel = {};
+
+  bool writes_a_file() const { return !output.empty() && output != "-"; }
 };
 
 /// The same, checked and parsed.

@@ -3,8 +3,12 @@
 
 #include "tools/replay/plan.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "storage/model/try.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/replay/output_check.hpp"
 #include "tools/replay/progress.hpp"
 
 namespace eventd::replay {
@@ -113,6 +117,8 @@ result<void> plan_the_rest(plan& x) {
       x.what.channel = name.channel();
   EVENTD_TRY(find_into(x.what, false));
   EVENTD_TRY(check_matches(x.token, x.what));
+  if (x.keeps_token())
+    EVENTD_TRY(check_output(x.token, x.what.typed));
   auto is_merged = !x.token.spans.empty();
   auto text = is_merged ? "resumes in all partitions"
                         : "resumes at offset " + std::to_string(x.token.next);
@@ -122,15 +128,22 @@ result<void> plan_the_rest(plan& x) {
     text += ", but first sends " + events_text(x.token.missing.size())
             + " that did not arrive";
   say(text);
+  // A file of --output is cut back to what the token knows.
+  if (x.keeps_token() && x.token.is_running && !x.what.typed.writes_a_file())
+    say(
+      std::string{"warning: the last run did not record where it stopped, so "
+                  "this one may repeat its last events"}
+      + (x.what.typed.output.empty() ? "" : "; its last line may be cut off"));
   if (is_merged) {
     x.source = make_online_source(x.what, /*resumes=*/true);
     return {};
   }
   auto opened = open_range(x, x.token.rest());
   if (!opened && opened.error() == ec::offset_trimmed)
-    say("to send the events that are left, remove " + x.what.typed.resume
-        + " and use --from earliest --to " + x.token.to
-        + in_place_of_bounds(x.what.typed) + with_another_file(x.what.typed));
+    say(after_retention(x, x.token.next));
+  if (!opened && opened.error() == ec::epoch_mismatch)
+    say("the channel now has another log, so this replay cannot continue; "
+        + how_to_start_over(x.what.typed));
   return opened;
 }
 
@@ -146,6 +159,30 @@ result<plan> make_plan(const options& what) {
   }
   EVENTD_TRY(made.resumes ? plan_the_rest(made) : plan_anew(made));
   return made;
+}
+
+std::string after_retention(const plan& x, uint64_t next) {
+  const auto& typed = x.what.typed;
+  std::string words = "retention has overtaken the replay";
+  if (!x.is_merged()) {
+    auto range = x.token.rest();
+    auto end = parse_number(std::exchange(range.to, {})).value_or(0);
+    range.from = "earliest";
+    if (auto left = x.source->open(range);
+        left && std::min(left->first, end) > next) {
+      words += ", which misses the offsets " + std::to_string(next) + " to "
+               + std::to_string(std::min(left->first, end) - 1);
+      if (left->first >= end)
+        return words + "; nothing of its range is left";
+    }
+  }
+  return words + "; to read what is left, "
+         + (x.keeps_token() ? "remove " + typed.resume + " and " : "")
+         + "use --from earliest" + (x.is_merged() ? "" : " --to " + x.token.to)
+         + in_place_of_bounds(typed) + with_another_file(typed)
+         + (x.is_merged()
+              ? "; that repeats what was read from the other partitions"
+              : "");
 }
 
 } // namespace eventd::replay

@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <string>
 
 #include "tools/replay/event_source.hpp"
 #include "tools/replay/resume_token.hpp"
@@ -29,5 +31,9 @@ struct plan {
 /// Finds the channels, and takes the range from the resume token or else from
 /// the flags. It sends no event and changes no file. Blocking: requests.
 result<plan> make_plan(const options& what);
+
+/// Says what retention has removed from `next` on, and how to read the rest.
+/// Blocking: a request.
+std::string after_retention(const plan& x, uint64_t next);
 
 } // namespace eventd::replay

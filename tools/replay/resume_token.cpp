@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -134,6 +135,16 @@ std::string target_name(const options& x) {
   return "file:" + x.typed.output;
 }
 
+/// One file has several spellings, such as "a" and "./a".
+bool is_target(const std::string& name, const options& x) {
+  constexpr std::string_view file = "file:";
+  std::error_code unknown;
+  return name == target_name(x)
+         || (x.typed.writes_a_file() && name.starts_with(file)
+             && std::filesystem::equivalent(name.substr(file.size()),
+                                            x.typed.output, unknown));
+}
+
 std::string bounds_text(const raw_options& x) {
   auto word = [](const char* flag, const std::string& value) {
     return value.empty() ? "" : flag + value;
@@ -203,6 +214,10 @@ std::string to_json(const resume_token& x) {
                    {"duplicates", x.done.duplicates}};
   if (x.first)
     out["first"] = *x.first;
+  if (x.output_checksum)
+    out["output_checksum"] = *x.output_checksum;
+  if (x.is_running)
+    out["running"] = true;
   if (x.account != runtime::read_account{}) {
     out["removed"] = x.account.removed;
     out["filter_errors"] = x.account.filter_errors;
@@ -267,6 +282,9 @@ result<resume_token> token_from_json(std::string_view text) {
     x.bounds = in.string_at("bounds");
   if (in.find("first"))
     x.first = in.number_at("first");
+  if (in.find("output_checksum"))
+    x.output_checksum = in.number_at("output_checksum");
+  x.is_running = in.find("running") && *in.find("running") == true;
   if (in.find("removed"))
     x.account = {in.number_at("removed"), in.number_at("filter_errors"),
                  in.string_at("filter_error"), in.string_at("memory_since")};
@@ -289,10 +307,14 @@ void name_command(resume_token& token, const options& now) {
 }
 
 std::string with_another_file(const raw_options& typed) {
-  return typed.output.empty() || typed.output == "-"
-           ? ""
-           : "; choose another --output, because a new replay overwrites "
-               + typed.output;
+  return typed.writes_a_file()
+           ? "; choose another --output, because a new replay overwrites "
+               + typed.output
+           : "";
+}
+
+std::string how_to_start_over(const raw_options& typed) {
+  return "remove " + typed.resume + " to start over" + with_another_file(typed);
 }
 
 std::string in_place_of_bounds(const raw_options& typed) {
@@ -309,8 +331,7 @@ result<void> check_matches(const resume_token& token, const options& now) {
                         const std::string& b) {
     return failure{ec::invalid_config,
                    std::string{"the resume token is for another "} + what + ": "
-                     + a + ", not " + b + "; remove the file to start over"
-                     + with_another_file(now.typed)};
+                     + a + ", not " + b + "; " + how_to_start_over(now.typed)};
   };
   const auto& source = source_name(now);
   if (token.channel != now.channel.text())
@@ -324,16 +345,15 @@ result<void> check_matches(const resume_token& token, const options& now) {
       && !(now.typed.data_dir.empty()
            && tools::share_a_node(token.source, source)))
     return differs("source", token.source, source);
-  if (token.target != target_name(now))
+  if (!is_target(token.target, now))
     return differs("target", token.target, target_name(now));
   if (auto bounds = bounds_text(now.typed);
       !token.bounds.empty() && bounds != "all" && bounds != token.bounds)
     return failure{ec::invalid_config,
                    "the resume token is for another range: " + token.bounds
                      + ", not " + bounds
-                     + "; leave out these flags to continue it, or remove the "
-                       "file to start over"
-                     + with_another_file(now.typed)};
+                     + "; leave out these flags to continue it, or "
+                     + how_to_start_over(now.typed)};
   return {};
 }
 

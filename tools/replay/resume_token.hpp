@@ -45,6 +45,10 @@ struct resume_token {
   runtime::read_account account = {};
   /// Where the range begins, if there are no `spans`. Older tokens have none.
   std::optional<uint64_t> first = {};
+  /// Of the last bytes before `output_bytes`. Older tokens have none.
+  std::optional<uint64_t> output_checksum = {};
+  /// The run had not stopped yet, so it may have sent more than the token says.
+  bool is_running = false;
 
   /// Returns the range from `next` on.
   tools::event_range rest() const;
@@ -68,6 +72,8 @@ void name_command(resume_token& token, const options& now);
 
 /// Returns the end of an advice to start again, so that it loses no export.
 std::string with_another_file(const raw_options& typed);
+
+std::string how_to_start_over(const raw_options& typed);
 
 /// Follows advice to use --from and --to, which exclude other flags.
 std::string in_place_of_bounds(const raw_options& typed);

@@ -15,6 +15,7 @@
 #include "tools/client/selection.hpp"
 #include "tools/replay/conclusion.hpp"
 #include "tools/replay/event_target.hpp"
+#include "tools/replay/output_check.hpp"
 #include "tools/replay/plan.hpp"
 #include "tools/replay/progress.hpp"
 
@@ -51,7 +52,7 @@ public:
       token_.next = *first;
     result<void> saved;
     if (!outcome || token_.done.failures + target_->done().failures > 0)
-      saved = save();
+      saved = save(/*is_running=*/false);
     display_.clear();
     return conclude(plan_, *target_,
                     {outcome, saved, display_.elapsed_ms(), holes_});
@@ -68,8 +69,11 @@ private:
       total_ = total;
     }
     // The first token fixes the range: a later "--since 1h" would be another.
-    if (plan_.keeps_token())
-      EVENTD_TRY(save_token(typed_.resume, token_));
+    if (plan_.keeps_token()) {
+      auto first = token_;
+      first.is_running = true;
+      EVENTD_TRY(save_token(typed_.resume, first));
+    }
     auto so_far = token_.done;
     so_far.failures = 0;
     auto target = make_target(plan_.what, so_far,
@@ -275,7 +279,7 @@ private:
     next_token_ms_ = now_ms + token_interval_ms;
     if (target_->done().failures > missing_events_max)
       return failure{ec::handler_error, "too many events have failed"};
-    return save();
+    return save(/*is_running=*/true);
   }
 
   void add_missing(resume_token& token) const {
@@ -283,7 +287,7 @@ private:
       token.missing.insert(place);
   }
 
-  result<void> save() {
+  result<void> save(bool is_running) {
     if (!plan_.keeps_token())
       return {};
     EVENTD_TRY(target_->sync());
@@ -291,6 +295,8 @@ private:
     token.done = target_->done();
     token.done.failures = token_.done.failures;
     token.output_bytes = target_->output_bytes();
+    token.output_checksum = output_checksum(typed_, token.output_bytes);
+    token.is_running = is_running;
     add_missing(token);
     return save_token(typed_.resume, token);
   }

@@ -4,8 +4,8 @@
 // The program replay with a real node, and with a stand-in for a failover.
 
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { promisify } from 'node:util';
@@ -64,6 +64,66 @@ it('after a full disk, --resume appends each event to stdout once', async (at) =
   has((await append(1500)).stderr, /stdout: File too large.*\nthe same command continues from \S+ append with >>/);
   has((await append('unlimited')).stderr, /earlier runs wrote the first \d+ events/);
   has(readFileSync(file, 'utf8').trimEnd().split('\n').map((line) => Number(JSON.parse(line).id)), range(300));
+});
+
+/** Sends `signal` to a slow replay of channel c, once its token or stdout shows that it has begun. */
+async function interrupt(start, signal, ...line) {
+  const running = start('--channel c --speed 5/s', ...line);
+  const said = text(running.child.stderr);
+  if (line.includes('--output'))
+    await until(() => readFileSync(line.at(-1), 'utf8'), /\n/);
+  else
+    await running.next();
+  running.child.kill(signal);
+  await inTime(running.ended, 'the tool');
+  return said;
+}
+
+it('--resume continues only the file that it has written', async (at) => {
+  const { replay, start, file } = await stage(at, 400);
+  const resume = ['--resume', `${file}.token`, '--output'];
+  writeFileSync(file, '');
+  await interrupt(start, 'SIGINT', ...resume, file);
+  const written = readFileSync(file);
+  has(await replay('--channel c --filter type=odd --output', file), { code: 0 });
+  const other = readFileSync(file, 'utf8');
+  has(await replay('--channel c', ...resume, file), { code: 1, err: /has changed since the last run; remove \S+token to/ });
+  has(readFileSync(file, 'utf8'), other);
+  writeFileSync(file, written.subarray(1));
+  has(await replay('--channel c', ...resume, file), { code: 1, err: /but the earlier runs wrote/ });
+  rmSync(file);
+  has(await replay('--channel c', ...resume, file), { code: 1, err: /No such file/ });
+  writeFileSync(file, written);
+  has(await replay('--channel c', ...resume, `${dirname(file)}/./file`), { code: 0 });
+  has(readFileSync(file, 'utf8').trimEnd().split('\n').map((line) => Number(JSON.parse(line).id)), range(400));
+});
+
+it('a replay to stdout warns of repeats only after a kill', async (at) => {
+  const { replay, start, file } = await stage(at, 400);
+  for (const signal of ['SIGINT', 'SIGKILL']) {
+    await interrupt(start, signal, '--resume', file);
+    const { err } = has(await replay('--channel c --resume', file), { code: 0 });
+    has(err.includes('may repeat its last events'), signal === 'SIGKILL');
+  }
+});
+
+it('a replay that stops warns that the reader of its pipe may have lost events', async (at) => {
+  const { file } = await stage(at, 400);
+  const { stderr } = await promisify(execFile)('bash', ['-c', '"$@" | head -n 1', '-', join(binDir, 'replay'),
+    at.channel, '--server', at.node.url, '--speed', '5/s', '--resume', file]);
+  has(stderr, /if its reader has lost events, start over/);
+});
+
+it('after retention, a replay names the offsets that it misses', async (at) => {
+  const { replay, start, file } = await stage(at, 390);
+  await at.publish(events(10, 390));
+  await interrupt(start, 'SIGINT', '--since', '1h', '--resume', file);
+  await interrupt(start, 'SIGINT', '--to', '300', '--resume', `${file}2`);
+  has(await run(`eventctl --server ${at.node.url} -n ${at.namespace} update channel c --retention-events 10`), { code: 0 });
+  await until(() => at.http('GET', 'channels/c/events?from=389'), { status: 410 });
+  has(await replay('--channel c --since 1h --resume', file),
+    { err: /misses the offsets \d+ to 389; to read what is left, .* --to 400 in place of --since/ });
+  has(await replay('--channel c --resume', `${file}2`), { err: /misses the offsets \d+ to 299; nothing of its range is left/ });
 });
 
 it('the advice to continue says that it omits failed events', async (at) => {
