@@ -29,6 +29,10 @@ function(eventd_unity target)
     UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 endfunction()
 
+# By default, GCC spends a tenth of its time collecting garbage in such units.
+target_compile_options(eventd_rules INTERFACE
+  $<$<AND:$<CONFIG:Dev>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:--param=ggc-min-heapsize=1048576>)
+
 # Link-time optimisation takes minutes, so only a program with the property
 # EVENTD_LTO gets it. The others use the machine code in the same objects.
 target_link_options(eventd_rules INTERFACE
