@@ -21,6 +21,8 @@ target_compile_options(eventd_rules INTERFACE
     -Wno-maybe-uninitialized>
   # The macros of CAF and Catch2 use __COUNTER__.
   $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-c2y-extensions>
+  # Beast uses std::aligned_storage. GCC still checks our own code for this.
+  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>
   # Clang 22 rejects how Debian 13's fmt checks format strings.
   $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-DFMT_CONSTEVAL=>
   # ccache can store a precompiled header only if that has no date.
