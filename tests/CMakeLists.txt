@@ -206,7 +206,8 @@ add_test(NAME shipping/refusals
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipping/refusals)
 add_test(NAME failed-installs
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/failed_installs)
-set_tests_properties(failed-installs PROPERTIES LABELS unit-quick)
+add_test(NAME apt-sources COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/apt_sources)
+set_tests_properties(failed-installs apt-sources PROPERTIES LABELS unit-quick)
 
 # When schedules come due, for tests/e2e/sources/ticks.test.mjs.
 add_executable(print_ticks e2e/sources/print_ticks.cpp)
