@@ -7,8 +7,8 @@
 #include <chrono>
 #include <exception>
 #include <fstream>
-#include <iterator>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -47,7 +47,8 @@ std::optional<std::string> last_line_of_zone(const std::string& name) {
   if (!file)
     return name.find('.') == name.npos ? std::optional{std::string{}}
                                        : std::nullopt;
-  std::string bytes{std::istreambuf_iterator<char>{file}, {}};
+  // Each start reads all zones, and an iterator would go byte by byte.
+  auto bytes = (std::ostringstream{} << file.rdbuf()).str();
   if (!bytes.starts_with("TZif"))
     return {};
   bytes.pop_back();
