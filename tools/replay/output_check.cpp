@@ -37,8 +37,7 @@ result<void> check_output(const resume_token& token, const raw_options& typed) {
     return {};
   auto refuse = [&](const std::string& why) {
     return failure{ec::io_error, "cannot continue " + typed.output + ": " + why
-                                   + "; remove " + typed.resume
-                                   + " to start over"};
+                                   + "; " + how_to_start_over(typed)};
   };
   std::error_code unknown;
   auto size = std::filesystem::file_size(typed.output, unknown);
