@@ -1,5 +1,5 @@
 # One folder, one static library, one set of rules for all code.
-# Build type Dev optimises only the way of an event: see eventd_hot.
+# Build type Dev optimises little: see eventd_units.cmake.
 set(CMAKE_C_FLAGS_DEV "-O1" CACHE STRING "" FORCE)
 set(CMAKE_CXX_FLAGS_DEV "" CACHE STRING "" FORCE)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1" CACHE STRING "" FORCE)

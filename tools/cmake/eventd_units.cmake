@@ -33,6 +33,19 @@ endfunction()
 target_compile_options(eventd_rules INTERFACE
   $<$<AND:$<CONFIG:Dev>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:--param=ggc-min-heapsize=1048576>)
 
+# Most functions that GCC compiles are one-liners of the standard library.
+# Inlining them takes less time than generating their code, and makes the tests
+# faster. So the daily build does that, without the passes that would cost time.
+if(NOT EVENTD_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL Dev)
+  set(passes tree-ccp tree-forwprop tree-fre tree-copy-prop tree-slsr tree-sink
+    ipa-pure-const ipa-reference ipa-profile guess-branch-probability
+    forward-propagate cprop-registers shrink-wrap dse combine-stack-adjustments
+    compare-elim reorder-blocks split-wide-types late-combine-instructions)
+  list(TRANSFORM passes PREPEND -fno-)
+  target_compile_options(eventd_rules INTERFACE
+    "$<$<AND:$<COMPILE_LANG_AND_ID:CXX,GNU>,$<NOT:$<BOOL:$<TARGET_PROPERTY:EVENTD_HOT>>>>:-Og;${passes}>")
+endif()
+
 # Link-time optimisation takes minutes, so only a program with the property
 # EVENTD_LTO gets it. The others use the machine code in the same objects.
 target_link_options(eventd_rules INTERFACE
@@ -42,9 +55,10 @@ if(CMAKE_BUILD_TYPE STREQUAL Release)
   set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)
 endif()
 
-# eventd_hot(TARGET): the build type Dev optimises it too, which takes the
+# eventd_hot(TARGET): the build type Dev optimises it more, which takes the
 # compiler twice as long. In Release, the linker optimises such targets together.
 function(eventd_hot target)
+  set_target_properties(${target} PROPERTIES EVENTD_HOT ON)
   target_compile_options(${target} PRIVATE
     $<$<CONFIG:Dev>:-O1>
     # The way of an event is mostly short calls, so more inlining pays.
