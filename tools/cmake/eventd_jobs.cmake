@@ -4,7 +4,7 @@ set(EVENTD_JOBS "" CACHE STRING "Jobs at a time; empty: by cores and memory")
 
 function(eventd_choose_jobs variable)
   # What the compiler needs for the largest unit.
-  set(job_mib 2560)
+  set(job_mib 3328)
   if(EVENTD_SANITIZE)
     set(job_mib 4096)
   endif()

@@ -29,7 +29,7 @@ function(eventd_unity target)
     UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 endfunction()
 
-# By default, GCC spends a tenth of its time collecting garbage in such units.
+# By default, GCC spends up to a tenth of its time collecting garbage.
 target_compile_options(eventd_rules INTERFACE
   $<$<AND:$<CONFIG:Dev>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:--param=ggc-min-heapsize=1048576>)
 
