@@ -220,7 +220,7 @@ target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)
 add_dependencies(soak_tests kafka_tool print_ticks)
 
 if(EVENTD_SANITIZE STREQUAL "thread")
-  target_sources(eventd PRIVATE tsan/c11_threads.c)
+  target_sources(eventd PRIVATE tsan/c11_threads.c tsan/early_symbols.c)
   target_sources(kafka_tool PRIVATE tsan/c11_threads.c)
 endif()
 
