@@ -18,11 +18,12 @@ static int outcome(int error) {
 
 int thrd_create(thrd_t* thread, thrd_start_t run, void* argument) {
   void (*any)(void) = (void (*)(void))run;
-  return outcome(pthread_create(thread, 0, (void* (*)(void*))any, argument));
+  return outcome(
+    pthread_create(thread, nullptr, (void* (*)(void*))any, argument));
 }
 
 int thrd_join(thrd_t thread, int* code) {
-  void* value = 0;
+  void* value = nullptr;
   int error = pthread_join(thread, &value);
   if (code)
     *code = (int)(intptr_t)value;

@@ -19,3 +19,4 @@ FLAGS = ("-std=c++23", f"--gcc-install-dir={gcc_folder()}", f"-I{ROOT}",
          *(f'-DEVENTD_{x}=""' for x in (
              "VERSION", "BIN_DIR", "GOLDEN_DIR", "SAMPLES_DIR",
              "SCENARIO_DIR")))
+C_FLAGS = ("-std=c23", f"-I{ROOT}")
