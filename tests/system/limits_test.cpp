@@ -129,6 +129,12 @@ int64_t grown_since(uint64_t before, eventd_node& node) {
          - static_cast<int64_t>(before);
 }
 
+/// An answer on one connection does not show how far the others have come.
+void wait_until_all_is_read(eventd_node& node) {
+  REQUIRE(
+    eventually([&] { return node.running().has_read_all_at(node.port()); }));
+}
+
 // -- slow clients -------------------------------------------------------------
 
 constexpr size_t quick_piece_bytes = 2'048;
@@ -232,6 +238,7 @@ TEST_CASE("ten thousand half-open connections take 64 MiB at most, and others "
       node.publish(limits_channel, std::to_string(i));
   }
   node.publish(limits_channel, "last"); // All that came before it is accepted.
+  wait_until_all_is_read(node);
   CHECK(node.running().files_open() >= n);
   auto grown = grown_since(before, node);
   std::cout << n << " half-open connections took " << (grown >> 10) << " KiB\n";
@@ -245,9 +252,12 @@ TEST_CASE("ten thousand half-open connections take 64 MiB at most, and others "
 TEST_CASE("a connection takes 32 KiB at most before its header is complete, "
           "also behind a request",
           "[system][limits]") {
-  constexpr size_t n = 1'000;
+  // The allocator's caches fill once, with about 6 MB, and are counted too.
+  // With few connections, they would be a large part of the result.
+  const size_t n = is_sanitized ? 1'000 : 4'000;
   need_files(n + 500);
-  eventd_node node{{"--header-timeout", "120"}};
+  eventd_node node{
+    {"--header-timeout", "120", "--connections-max", std::to_string(n + 100)}};
   node.create_channel(limits_channel);
   node.publish(limits_channel, "before");
   // Of a large request, which is read and refused, little may be kept.
@@ -272,13 +282,13 @@ TEST_CASE("a connection takes 32 KiB at most before its header is complete, "
   }
   for (auto& x : held)
     x.send(second);
-  node.publish(limits_channel, "last");
+  wait_until_all_is_read(node);
   auto grown = static_cast<int64_t>(node.running().data_bytes()) - before;
   std::cout << n << " connections before their header's end took "
             << grown / static_cast<int64_t>(n) << " bytes each\n";
   // For each: the header (16 KiB, and one step of 4 KiB), copies of its parts
   // (8 KiB), and the session with its coroutines (3 KiB).
-  constexpr auto most = static_cast<int64_t>(n * (size_t{32} << 10));
+  const auto most = static_cast<int64_t>(n * (size_t{32} << 10));
   CHECK((is_sanitized || grown <= most));
   held[7].send("\r\n\r\n");
   CHECK(held[7].read_status() == "200 OK");

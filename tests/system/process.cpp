@@ -271,6 +271,36 @@ size_t entries_of_process(pid_t pid, const std::string& folder) {
   return static_cast<size_t>(std::distance(begin(all), end(all)));
 }
 
+struct tcp_end {
+  size_t local_port;
+  size_t remote_port;
+  size_t unacknowledged_bytes;
+  size_t unread_bytes;
+};
+
+/// The ends of all IPv4 connections in the network namespace of a process.
+std::vector<tcp_end> connections_seen_by(pid_t pid) {
+  auto after_colon = [](const std::string& x) {
+    return std::stoul(x.substr(x.find(':') + 1), nullptr, 16);
+  };
+  std::ifstream table{"/proc/" + std::to_string(pid) + "/net/tcp"};
+  std::vector<tcp_end> ends;
+  std::string line;
+  std::getline(table, line); // The heading.
+  while (std::getline(table, line)) {
+    std::istringstream in{line};
+    std::string number, local, remote, state, queues, timer, retries, user,
+      timeout, inode;
+    in >> number >> local >> remote >> state >> queues >> timer >> retries
+      >> user >> timeout >> inode;
+    // 0A listens, and what has no inode belongs to no process any more.
+    if (state != "0A" && inode != "0")
+      ends.push_back({after_colon(local), after_colon(remote),
+                      std::stoul(queues, nullptr, 16), after_colon(queues)});
+  }
+  return ends;
+}
+
 } // namespace
 
 size_t process::files_open() const {
@@ -282,23 +312,16 @@ size_t process::threads() const {
 }
 
 size_t process::connections_at(uint16_t port) const {
-  std::ifstream table{"/proc/" + std::to_string(state_->pid) + "/net/tcp"};
-  size_t n = 0;
-  std::string line;
-  std::getline(table, line); // The heading.
-  while (std::getline(table, line)) {
-    std::istringstream in{line};
-    std::string number, local, remote, state, queues, timer, retries, user,
-      timeout, inode;
-    in >> number >> local >> remote >> state >> queues >> timer >> retries
-      >> user >> timeout >> inode;
-    auto at = local.find(':') + 1;
-    // What has no inode belongs to no process any more.
-    if (std::stoul(local.substr(at), nullptr, 16) == port && state != "0A"
-        && inode != "0")
-      ++n;
-  }
-  return n;
+  return static_cast<size_t>(std::ranges::count(
+    connections_seen_by(state_->pid), port, &tcp_end::local_port));
+}
+
+bool process::has_read_all_at(uint16_t port) const {
+  return std::ranges::none_of(
+    connections_seen_by(state_->pid), [port](const tcp_end& x) {
+      return (x.local_port == port && x.unread_bytes > 0)
+             || (x.remote_port == port && x.unacknowledged_bytes > 0);
+    });
 }
 
 process start_eventd(const eventd_start& how) {

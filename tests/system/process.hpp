@@ -80,6 +80,8 @@ public:
   size_t threads() const;
   /// Connections that were accepted at a port, over IPv4.
   size_t connections_at(uint16_t port) const;
+  /// Whether it has read all that local clients have sent on those.
+  bool has_read_all_at(uint16_t port) const;
 
 private:
   struct state;
