@@ -2422,7 +2422,7 @@ paths:
                     self: true
                     member: true
                     connected: true
-                    version: 0.14.0
+                    version: 0.15.0
                     protocol: 14
                     leads: 1
                     disk: ok

@@ -13,7 +13,7 @@ namespace eventd::actors::feature {
 using version = uint32_t;
 
 /// This build's version. It rises once for each release with a new feature.
-inline constexpr version newest = 14;
+inline constexpr version newest = 15;
 
 // -- released in 0.1.0 --------------------------------------------------------
 
@@ -104,7 +104,7 @@ inline constexpr version replay_accounts = 13;
 /// WebhookSources, headers from a Secret, and delivery profiles.
 inline constexpr version webhooks = 13;
 
-// -- new in 0.14.0 ------------------------------------------------------------
+// -- released in 0.14.0 -------------------------------------------------------
 
 /// Logs that keep the fingerprints of removed events.
 inline constexpr version fingerprint_logs = 14;
@@ -131,5 +131,10 @@ inline constexpr version moved_logs = 14;
 inline constexpr version start_offsets = 14;
 /// Reports of the engines that a node reaches, and the fault `engine`.
 inline constexpr version engine_reports = 14;
+
+// -- new in 0.15.0 ------------------------------------------------------------
+
+/// Every message and stored form that 0.14 does not know.
+inline constexpr version v0_15 = 15;
 
 } // namespace eventd::actors::feature

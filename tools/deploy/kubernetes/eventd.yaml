@@ -12,7 +12,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.14.0"
+    app.kubernetes.io/version: "0.15.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -25,7 +25,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.14.0"
+    app.kubernetes.io/version: "0.15.0"
 data:
   await-restore: |
     #!/bin/bash
@@ -111,7 +111,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.14.0"
+    app.kubernetes.io/version: "0.15.0"
 spec:
   type: ClusterIP
   selector: {app.kubernetes.io/name: eventd}
@@ -126,7 +126,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.14.0"
+    app.kubernetes.io/version: "0.15.0"
 spec:
   clusterIP: None
   # No node is ready before it has found the others.
@@ -142,7 +142,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.14.0"
+    app.kubernetes.io/version: "0.15.0"
 spec:
   serviceName: eventd-nodes
   replicas: 3
@@ -190,7 +190,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: eventd}
       initContainers:
         - name: restore
-          image: localhost/eventd:0.14.0
+          image: localhost/eventd:0.15.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -220,7 +220,7 @@ spec:
             - {name: cluster, mountPath: /run/eventd/cluster, readOnly: true}
       containers:
         - name: eventd
-          image: localhost/eventd:0.14.0
+          image: localhost/eventd:0.15.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

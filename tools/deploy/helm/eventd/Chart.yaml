@@ -4,6 +4,6 @@ apiVersion: v2
 name: eventd
 description: An event bus with a persistent log, as a secured cluster
 type: application
-version: 0.14.0
-appVersion: 0.14.0
+version: 0.15.0
+appVersion: 0.15.0
 kubeVersion: ">=1.27.0-0"
