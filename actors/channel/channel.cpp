@@ -48,6 +48,7 @@ public:
         return append_if(events, x);
       },
       [this](atom::read, const read_request& x) {
+        trimmer_.check_holders_soon();
         return reads_.when_leading<read_result>(
           [this, x](auto& promise) { followers_.read(x, promise); });
       },
@@ -56,6 +57,7 @@ public:
           [this, when](auto& promise) { log_.locate(when, promise); });
       },
       [this](atom::await, const await_request& x) {
+        trimmer_.check_holders_soon();
         return reads_.when_open<log_offset>(
           [this, x](auto& promise) { followers_.await(x, promise); });
       },
@@ -76,8 +78,7 @@ public:
         return append(batch, work_kind::move);
       },
       [this](atom::deliver, const std::string& space, event_batch& batch) {
-        auto is_own = space == host_.info().namespace_name;
-        return append(batch, is_own ? work_kind::delivery : work_kind::import);
+        return append_delivered(space, batch);
       },
       [this](atom::copy, bool is_accepted, event_batch& batch) {
         return append_if_read(batch, is_accepted);
@@ -99,13 +100,18 @@ private:
   using append_results = std::vector<append_result>;
 
   caf::result<channel_status> status() {
+    trimmer_.check_holders_soon();
     return reads_.when_leading<channel_status>(
       [this](auto& promise) { promise.deliver(log_.status()); });
   }
 
   caf::result<erase_answer> erase(const erase_request& request) {
-    return reads_.when_leading<erase_answer>(
-      [this, request](auto& promise) { erases_.erase(request, promise); });
+    return reads_.when_leading<erase_answer>([this, request](auto& promise) {
+      if (request.spilled)
+        holds_.erase_copies(*request.spilled, promise);
+      else
+        erases_.erase(request, promise);
+    });
   }
 
   caf::result<kept_events> last_kept(const kept_events& among) {
@@ -120,6 +126,13 @@ private:
     if (batch.empty())
       return append_result{appends_.next_offset(), 0, 0};
     return accept<append_result>(pending_append{std::move(batch)}, kind);
+  }
+
+  caf::result<append_result> append_delivered(const std::string& space,
+                                              event_batch& batch) {
+    holds_.note_delivery(batch);
+    auto is_own = space == host_.info().namespace_name;
+    return append(batch, is_own ? work_kind::delivery : work_kind::import);
   }
 
   caf::result<append_result> append_if_read(event_batch& batch,
@@ -182,6 +195,12 @@ private:
       return host_.refusal_of_writes();
     if (seal_.is_closed())
       return seal_gate::refusal();
+    // Deliveries pass, because they may be what a holder waits for.
+    if (log_.held().first() && kind == work_kind::publish
+        && !pending.batch.empty()) {
+      trimmer_.check_holders_soon();
+      EVENTD_TRY(holds_.admit_publish());
+    }
     if (log_.in_memory()) {
       const auto& settings = host_.settings();
       auto is_full = log_.lacks_memory();
@@ -256,8 +275,11 @@ private:
     if (erases_.has_keys())
       erases_.mark_retries(pending);
     dedup_.place(pending, appends_.next_offset());
-    if (conditions_.is_active())
+    if (conditions_.is_active()) {
       conditions_.note_placed(pending, appends_.next_offset());
+      if (pending.conditions && pending.stored() > 0)
+        holds_.note_condition();
+    }
     log_.count_duplicates(pending.only_finds ? 0 : pending.duplicates());
     if (log_.in_memory())
       return store_in_memory(pending);
@@ -534,6 +556,7 @@ private:
         later_.start(place);
       keeper_.start(place);
       erases_.start(place);
+      holds_.start(place);
       dedup_.start();
       reads_.open(place.term);
     }
@@ -607,8 +630,10 @@ private:
     appends_.free_idle_memory();
     if (log_.in_memory()) {
       trimmer_.trim_memory();
+      trimmer_.expire_memory_if_due(now_ms);
       followers_.wake_for_retention();
     } else if (is_ready_) {
+      holds_.store_if_changed();
       trimmer_.resume();
       trimmer_.trim_disk_if_due(now_ms);
     }
@@ -624,7 +649,7 @@ private:
         || (log_.in_memory() && !log_.empty()))
       return housekeeping_due_ms_;
     auto latest_ms = now_ms + idle_tick_ms;
-    if (log_.empty())
+    if (log_.empty() && !holds_.has_copies())
       return latest_ms;
     return std::max(housekeeping_due_ms_,
                     std::min(latest_ms, trimmer_.due_ms()));
@@ -651,12 +676,13 @@ private:
   condition_gate conditions_{host_, log_, appends_, [this](pending_append&& x) {
                                readmit(std::move(x));
                              }};
-  erase_gate erases_{host_, log_};
+  log_holds holds_{host_, log_};
+  erase_gate erases_{host_, log_, [this] { holds_.forget_erased(); }};
   seal_gate seal_{host_, later_, [this] { on_sealed(); }};
   source_claims claims_;
   read_gate reads_{host_};
   log_followers followers_{host_, log_};
-  log_trimmer trimmer_{host_, log_, dedup_, keeper_, followers_};
+  log_trimmer trimmer_{host_, log_, dedup_, keeper_, followers_, holds_};
 
   bool is_ready_ = false; ///< The next offset is known.
   /// The smallest size of the log since its disk or quota has become full.

@@ -15,6 +15,7 @@
 #include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/interfaces.hpp"
 #include "actors/base/stats/stats.hpp"
+#include "actors/channel/cursor_needs.hpp"
 #include "actors/channel/source_claims.hpp"
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
@@ -63,8 +64,8 @@ struct channel_wiring {
   /// Starts the SCHEDULE for this CHANNEL. Null if it cannot have one.
   schedule_actor (*spawn_schedule)(const caf::actor& log, const channel_info&,
                                    const channel_wiring&) = nullptr;
-  /// Returns the first offset that the owner of a stored cursor still needs.
-  log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
+  /// Returns what the owner of a stored cursor still needs.
+  cursor_needs (*needs_of)(std::string_view cursor, incarnation) = nullptr;
   storage::index_ptr index = nullptr; ///< The READER's index; may be null.
   member_versions members = {};
   /// As `subscription_wiring::compute`.

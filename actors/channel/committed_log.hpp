@@ -123,6 +123,13 @@ public:
     is_reported_ = false;
   }
 
+  /// Returns where an age limit would put the start. @pre `in_memory()`
+  trim_plan plan_in_memory(uint64_t age_ms, log_offset keep_from) const {
+    auto [start, bytes] = memory_->expired(
+      age_ms, keep_from, log_time{static_cast<uint64_t>(host_.now_ms())});
+    return {start, bytes};
+  }
+
   void trim_memory(const memory_log::limits& keep) {
     memory_->trim(keep, log_time{static_cast<uint64_t>(host_.now_ms())});
     charge_.set(memory_->bytes());
@@ -145,6 +152,16 @@ public:
     corrupt_offset_ = corrupt_offset_.value_or(offset);
     report_soon();
   }
+
+  const hold_report& held() const { return held_; }
+  void set_held(hold_report held) {
+    if (held_ != held)
+      report_soon();
+    held_ = std::move(held);
+  }
+
+  /// For the status, from which a SUBSCRIPTION takes them.
+  std::shared_ptr<const spilled_events> spilled;
 
   /// The wall time of the newest entry.
   log_time last_stored_at() const { return stamps_.last(); }
@@ -172,6 +189,8 @@ public:
     status.removed_until_ms = removed_until_.value;
     status.erased = erased_;
     status.is_sealed = is_sealed_;
+    status.held = held_;
+    status.spilled = spilled;
     if (!empty())
       status.earliest_ms
         = (memory_ ? memory_->start_time() : start_time_).value;
@@ -354,6 +373,7 @@ private:
   log_time removed_until_; ///< The same for the last removed event.
   log_offset end_;
   erased_report erased_;
+  hold_report held_;
   uint64_t bytes_below_ = 0;
   uint64_t bytes_end_ = 0; ///< Includes the entries in flight.
   uint64_t published_ = 0;

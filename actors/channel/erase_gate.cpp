@@ -113,6 +113,7 @@ void erase_gate::hide(const std::vector<storage::offset_range>& ranges,
   auto erased = log_.erased();
   erased.add(retained, version);
   log_.set_erased(std::move(erased));
+  on_erased_();
   log_.report();
 }
 

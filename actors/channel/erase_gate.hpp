@@ -14,8 +14,10 @@ namespace eventd::actors {
 /// out (decision 75).
 class erase_gate {
 public:
-  erase_gate(const channel_host& host, committed_log& log)
-    : host_(host), log_(log) {}
+  /// It calls `on_erased` whenever it has hidden events.
+  erase_gate(const channel_host& host, committed_log& log,
+             std::function<void()> on_erased)
+    : host_(host), log_(log), on_erased_(std::move(on_erased)) {}
 
   void start(const channel_place& place) {
     keys_ = erased_keys{place.erased_keys};
@@ -45,6 +47,7 @@ private:
 
   const channel_host& host_;
   committed_log& log_;
+  std::function<void()> on_erased_;
   erased_keys keys_;
   int64_t expiry_due_ms_ = 0;
   raft_index version_in_memory_; ///< Counts the erases of a log in memory.

@@ -5,18 +5,21 @@
 
 #include "actors/channel/dedup_cache.hpp"
 #include "actors/channel/log_followers.hpp"
+#include "actors/channel/log_holds.hpp"
 #include "storage/state/command.hpp"
 
 namespace eventd::actors {
 
 /// Applies retention, one trim at a time. A READER plans where the log should
-/// start, and the shard commits that.
+/// start, and the shard commits that. A limit that a user has set is strict. A
+/// default one goes only as far as `log_holds` allows.
 class log_trimmer {
 public:
-  log_trimmer(const channel_host& host, committed_log& log, dedup_cache& dedup,
-              fingerprint_keeper& keeper, log_followers& followers)
+  log_trimmer(channel_host& host, committed_log& log, dedup_cache& dedup,
+              fingerprint_keeper& keeper, log_followers& followers,
+              log_holds& holds)
     : host_(host), log_(log), dedup_(dedup), keeper_(keeper),
-      followers_(followers) {}
+      followers_(followers), holds_(holds) {}
 
   bool is_busy() const { return is_busy_; }
   int64_t due_ms() const { return due_ms_; }
@@ -29,7 +32,17 @@ public:
   /// Whether it is an exchange without copies and without Subscriptions.
   bool keeps_nothing() const {
     const auto& rules = host_.settings();
-    return rules.copies == copy_policy::none && rules.subscriptions.empty();
+    return rules.copies == copy_policy::none && !rules.has_subscriptions;
+  }
+
+  /// Call it when a subscription is active, or a publisher is refused. A holder
+  /// may then let go, which nothing else would report.
+  void check_holders_soon() {
+    constexpr int64_t soon_ms = 2'000;
+    if (log_.held().holders.empty() || is_busy_)
+      return;
+    due_ms_ = std::min(due_ms_, host_.now_ms() + soon_ms);
+    host_.tick_in(soon_ms);
   }
 
   /// Whether a trim would remove copies if no open message came before them,
@@ -63,7 +76,9 @@ public:
     // A channel with a size of its own keeps it, and refuses events instead.
     if (rules.retention_bytes == 0 || rules.keep_from)
       bytes = std::min(bytes, log_.fair_bytes());
-    auto age_ms = keeps_nothing() ? tail_ms : rules.retention_age_ms;
+    auto age_ms = keeps_nothing()        ? tail_ms
+                  : rules.is_age_default ? 0
+                                         : rules.retention_age_ms;
     if (log_.has_oversized_batch(bytes)) {
       auto grace_ms = rules.keep_from ? tail_ms : oversized_batch_ms;
       age_ms = age_ms == 0 ? grace_ms : std::min(age_ms, grace_ms);
@@ -73,6 +88,30 @@ public:
                       rules.keep_from ? consumed_ : log_.end()});
   }
 
+  /// Applies the default age to a log in memory.
+  void expire_memory_if_due(int64_t now_ms) {
+    const auto& rules = host_.settings();
+    if (is_busy_ || now_ms < due_ms_ || rules.may_be_stale)
+      return;
+    due_ms_ = now_ms + interval_ms_max;
+    auto age_ms = static_cast<uint64_t>(rules.retention_age_ms);
+    auto due
+      = log_.plan_in_memory(age_ms, rules.keep_from ? consumed_ : log_.end());
+    if (!rules.is_age_default || due.start <= log_.start())
+      return holds_.report({}, due, due);
+    is_busy_ = true;
+    holds_.search(log_.start(), due.start, [this, age_ms, due](auto found) {
+      is_busy_ = false;
+      if (!found || !holds_.is_current() || !host_.settings().is_age_default)
+        return;
+      holds_.report(std::move(found->holders),
+                    log_.plan_in_memory(age_ms, found->floor),
+                    log_.plan_in_memory(age_ms, due.start));
+      log_.trim_memory({UINT64_MAX, 0, age_ms, found->floor});
+      followers_.wake_for_retention();
+    });
+  }
+
   void trim_disk_if_due(int64_t now_ms) {
     const auto& rules = host_.settings();
     if (is_busy_ || now_ms < due_ms_)
@@ -80,11 +119,12 @@ public:
     due_ms_
       = now_ms + (rules.limits_size() ? interval_ms_min : interval_by_age_ms());
     auto has_limit = rules.limits_size() || rules.retention_age_ms != 0;
-    if (!log_.empty()
-        && ((has_limit && may_trim()) || !log_.knows_start_time()))
-      trim_disk();
-    else
-      finish();
+    if (holds_.has_copies()
+        || (!log_.empty()
+            && ((has_limit && may_trim()) || !log_.knows_start_time())))
+      return trim_disk();
+    holds_.report({}, {}, {});
+    finish();
   }
 
   /// Publishers could use up the free space before the next trim is due.
@@ -103,6 +143,7 @@ private:
   static constexpr int64_t interval_ms_min = 1'000;
   static constexpr int64_t interval_ms_max = 30'000;
   static constexpr int64_t retry_ms = 5'000;
+  static constexpr int64_t wait_ms_max = 120'000;
 
   /// A trim that drops copies keeps this much for readers at the log's end.
   static constexpr int64_t tail_ms = 1'000;
@@ -122,7 +163,6 @@ private:
   /// If only the age counts, nothing can go before the oldest event expires. An
   /// idle channel still checks now and then, in case the wall clock is set.
   void wait_for_oldest(const trim_plan& plan) {
-    constexpr int64_t wait_ms_max = 120'000;
     auto left_ms
       = host_.settings().retention_age_ms - static_cast<int64_t>(plan.age_ms);
     if (!host_.settings().limits_size() && due_ms_ != 0
@@ -152,44 +192,92 @@ private:
             [this](const caf::error&) { is_busy_ = false; });
   }
 
+  /// Where each kind of limit would put the start of the log.
+  struct plans {
+    trim_plan due;    ///< All limits.
+    trim_plan wanted; ///< The same, or further if copies give way.
+    trim_plan strict; ///< The limits that a user has set.
+  };
+
+  static const trim_plan& further(const trim_plan& a, const trim_plan& b) {
+    return b.start > a.start ? b : a;
+  }
+
+  void ask_for_plan_up_to(log_offset end,
+                          const std::function<void(const trim_plan&)>& then) {
+    ask_for_plan(
+      {.retention_age_ms = 0, .retention_bytes = 1, .keep_from = end}, then);
+  }
+
   void trim_disk() {
     is_busy_ = true;
+    has_searched_ = false;
     auto rules = host_.settings();
     if (rules.keep_from)
       rules.keep_from = consumed_;
-    ask_for_plan(rules, [this](const trim_plan& by_retention) {
-      wait_for_oldest(by_retention);
-      gives_way() ? give_way(by_retention) : propose(by_retention);
+    ask_for_plan(rules, [this, rules](const trim_plan& due) {
+      wait_for_oldest(due);
+      if (!gives_way())
+        return plan_strict_limits(rules, {due, due, {}});
+      ask_for_plan(rules_without_copies(), [=, this](const trim_plan& tail) {
+        plan_strict_limits(rules, {due, further(due, tail), {}});
+      });
     });
   }
 
-  /// Also removes the copies that all Subscriptions have passed.
-  void give_way(const trim_plan& by_retention) {
-    auto asked = host_.settings().subscriptions;
-    auto choose = [this, by_retention, asked](const trim_plan& plan) {
-      auto holds = gives_way() && asked == host_.settings().subscriptions;
-      propose(holds && plan.start > by_retention.start ? plan : by_retention);
-    };
-    host_.ask(host_.shard(), atom::cursor_v, asked)
-      .then(
-        [this, choose](const std::vector<std::string>& cursors) {
-          ask_for_plan(rules_without_copies(cursors), choose);
-        },
-        [this](const caf::error&) { is_busy_ = false; });
-  }
-
-  channel_settings
-  rules_without_copies(const std::vector<std::string>& cursors) const {
-    const auto& info = host_.info();
-    auto needed = consumed_;
-    for (const auto& cursor : cursors)
-      needed
-        = std::min(needed, host_.wiring().first_needed(cursor, info.epoch));
-    auto is_full
-      = !host_.room().admit(info.namespace_name, /*allowed=*/{}, /*bytes=*/0);
+  channel_settings rules_without_copies() const {
+    auto is_full = !host_.room().admit(host_.info().namespace_name,
+                                       /*allowed=*/{}, /*bytes=*/0);
     return {.retention_age_ms = is_full ? 1 : tail_ms,
             .retention_bytes = tail_bytes,
-            .keep_from = needed};
+            .keep_from = consumed_};
+  }
+
+  void plan_strict_limits(channel_settings rules, plans all) {
+    // A node that lacks some objects may not know all Subscriptions.
+    if (rules.may_be_stale) {
+      log_.note_time(all.due.start, all.due.stored_at);
+      return finish();
+    }
+    if (all.wanted.start <= log_.start() || !rules.waits()) {
+      all.strict = all.due;
+      if (holds_.has_copies())
+        return wait_for_holders(all);
+      holds_.report({}, all.due, all.due);
+      return propose(all.due);
+    }
+    if (rules.is_age_default)
+      rules.retention_age_ms = 0;
+    if (rules.is_size_default)
+      rules.retention_bytes = 0;
+    if (rules.retention_age_ms == 0 && rules.retention_bytes == 0
+        && rules.retention_events == 0)
+      return wait_for_holders(all);
+    ask_for_plan(rules, [this, all](const trim_plan& strict) {
+      wait_for_holders({all.due, all.wanted, strict});
+    });
+  }
+
+  void wait_for_holders(const plans& all) {
+    has_searched_ = true;
+    holds_.search(all.strict.start, all.wanted.start, [this, all](auto found) {
+      if (!found)
+        return retry_later();
+      auto go_on = [this, all, found](const trim_plan& allowed) {
+        const auto& plan = further(allowed, all.strict);
+        holds_.report(found->holders, plan, all.due);
+        if (found->is_partial)
+          due_ms_ = std::min(due_ms_, host_.now_ms());
+        else if (log_.held().first() && !host_.settings().limits_size()
+                 && due_ms_ != 0)
+          due_ms_ = host_.now_ms() + wait_ms_max;
+        propose(plan);
+      };
+      if (found->floor >= all.wanted.start)
+        go_on(all.wanted);
+      else
+        ask_for_plan_up_to(found->floor, go_on);
+    });
   }
 
   void propose(const trim_plan& plan) {
@@ -210,16 +298,15 @@ private:
         return retry_later();
       if (!keeper_.is_partial())
         return commit(plan);
-      ask_for_plan({.retention_age_ms = 0,
-                    .retention_bytes = 1,
-                    .keep_from = keeper_.record().end},
-                   [this](const trim_plan& part) {
-                     part.start > log_.start() ? commit(part) : retry_later();
-                   });
+      ask_for_plan_up_to(keeper_.record().end, [this](const trim_plan& part) {
+        part.start > log_.start() ? commit(part) : retry_later();
+      });
     });
   }
 
   void commit(const trim_plan& plan) {
+    if (has_searched_ && !holds_.is_current())
+      return retry_later();
     shared_bytes command{std::make_shared<const std::string>(storage::encode(
       storage::trim_channel{host_.info().id, plan.start, plan.bytes_below}))};
     host_.ask(host_.shard(), atom::propose_v, std::move(command))
@@ -248,11 +335,13 @@ private:
     due_ms_ = std::min(due_ms_, host_.now_ms() + retry_ms);
   }
 
-  const channel_host& host_;
+  channel_host& host_;
   committed_log& log_;
   dedup_cache& dedup_;
   fingerprint_keeper& keeper_;
   log_followers& followers_;
+  log_holds& holds_;
+  bool has_searched_ = false; ///< The current plan relies on `holds_`.
   bool is_busy_ = false;
   int64_t due_ms_ = 0;
   std::optional<trim_plan> held_;

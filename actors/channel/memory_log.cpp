@@ -33,6 +33,17 @@ void memory_log::trim(const limits& keep, log_time now) {
   }
 }
 
+std::pair<log_offset, uint64_t>
+memory_log::expired(uint64_t age_ms, log_offset keep_from, log_time now) const {
+  std::pair<log_offset, uint64_t> found{start_, 0};
+  for (const auto& [batch, logged_at] : items_) {
+    if (batch.end_offset() > keep_from || logged_at.value + age_ms > now.value)
+      break;
+    found = {batch.end_offset(), found.second + batch.records().size()};
+  }
+  return found;
+}
+
 void memory_log::read(log_offset from, uint32_t events_max, uint64_t bytes_max,
                       std::vector<event_batch>& out) const {
   auto at = std::upper_bound(

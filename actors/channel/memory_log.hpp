@@ -30,6 +30,11 @@ public:
   /// too old.
   void trim(const limits& keep, log_time now);
 
+  /// Returns the end and the size of the batches below `keep_from` that have
+  /// reached this age.
+  std::pair<log_offset, uint64_t> expired(uint64_t age_ms, log_offset keep_from,
+                                          log_time now) const;
+
   void read(log_offset from, uint32_t events_max, uint64_t bytes_max,
             std::vector<event_batch>& out) const;
 

@@ -136,6 +136,26 @@ void explain_pause(json::object& status) {
     oldest->get_object()["message"] = "delivery continues when it is ready";
 }
 
+json::array holders_in(const channel_status& report) {
+  json::array all;
+  for (const auto& holder : report.held.holders) {
+    json::object item{{"reason", word_of(holder.reason)}};
+    if (!holder.kind.empty()) {
+      item["kind"] = holder.kind;
+      item["name"] = holder.name.substr(holder.name.rfind('/') + 1);
+    }
+    item["offset"] = holder.offset;
+    item["events"] = holder.events;
+    item["bytes"] = holder.bytes;
+    item["pinsLog"] = !holder.has_only_copies;
+    item["message"] = describe(holder);
+    item["release"]
+      = release_command(holder, report.info.namespace_name, report.info.name);
+    all.push_back(std::move(item));
+  }
+  return all;
+}
+
 } // namespace
 
 void add_figures(json::object& status, const channel_status& report) {
@@ -154,6 +174,10 @@ void add_figures(json::object& status, const channel_status& report) {
   own["duplicates"] = report.duplicates;
   if (report.corrupt_offset)
     own["corruptOffset"] = *report.corrupt_offset;
+  if (!report.held.holders.empty())
+    own["heldBy"] = holders_in(report);
+  if (report.held.others > 0)
+    own["heldByOthers"] = report.held.others;
   const auto& later = report.scheduled;
   if (later.count == 0)
     return;
@@ -210,6 +234,8 @@ void add_figures(json::object& status, const subscription_status& report) {
   own["filterPassed"] = report.filter_passed;
   own["filterRejected"] = report.filter_rejected;
   own["filterErrors"] = report.filter_errors;
+  if (report.filter_from > 0)
+    own["earlierFilter"] = json::object{{"until", report.filter_from}};
   if (!report.filter_error.empty())
     own["filterLastError"] = report.filter_error;
   own["delivery"] = delivery_in_a_word(report);

@@ -21,6 +21,12 @@ constexpr int64_t await_ms = 30'000;
 /// How often an idle reader asks for the channel's end, to update the status.
 constexpr int64_t look_interval_ms = 1'000;
 
+std::pair<uint64_t, uint64_t> filter_version_of(const subscription_spec& spec) {
+  const auto& edits = spec.earlier_filters;
+  return {mark_of(spec.filter.get()),
+          edits.empty() ? 0 : edits.back().generation};
+}
+
 } // namespace
 
 channel_reader::channel_reader(subscription_host& host,
@@ -30,15 +36,44 @@ channel_reader::channel_reader(subscription_host& host,
                                report_schedule& reports)
   : host_(host), spec_(spec), window_(window), history_(history),
     failures_(failures), watch_(watch), reports_(reports) {
-  filter_.configure(spec.filter);
+  configured_ = filter_version_of(spec);
   filter_.has_holes = partition_in(spec.channel).has_value();
 }
 
-void channel_reader::configure(bool is_placed, bool was_paused) {
+void channel_reader::configure(bool is_placed) {
   if (is_placed)
     read_elsewhere();
-  if (filter_.configure(spec_.filter))
-    change_filter(was_paused);
+  if (auto now = filter_version_of(spec_);
+      std::exchange(configured_, now) == now)
+    return;
+  ++read_turn_; // An open read leaves out what the old filter does not want.
+  window_.drop_untried();
+  if (awaiting_ && awaited_) {
+    awaiting_ = false;
+    ++await_turn_;
+  }
+}
+
+log_offset channel_reader::earlier_filters_end() const {
+  const auto& all = spec_.earlier_filters;
+  return all.empty() || all.back().generation <= history_.filter_generation
+           ? log_offset{}
+           : all.back().end;
+}
+
+void channel_reader::drop_earlier_filters() {
+  history_.filter_generation = filter_version_of(spec_).second;
+}
+
+/// Selects the filter for a read, and returns the offset at which that ends.
+log_offset channel_reader::choose_filter(log_offset from) {
+  for (const auto& earlier : spec_.earlier_filters)
+    if (earlier.generation > history_.filter_generation && from < earlier.end) {
+      filter_.configure(earlier.filter);
+      return earlier.end;
+    }
+  filter_.configure(spec_.filter);
+  return log_offset{UINT64_MAX};
 }
 
 void channel_reader::seek(const channel_status& channel, log_offset offset) {
@@ -46,6 +81,7 @@ void channel_reader::seek(const channel_status& channel, log_offset offset) {
     begin_epoch(channel.info.epoch);
   history_.on_seek(window_.to_cursor(0), window_.touched().value, offset.value);
   window_.reset(channel.info.epoch, offset);
+  drop_earlier_filters();
   failures_.stop_resending(0, UINT64_MAX);
   failures_.forget_troubles();
   filter_.count_again();
@@ -74,6 +110,7 @@ void channel_reader::read_on(int64_t now) {
     host_.wake_at(damage_.look_ms());
     plan.reset();
   }
+  auto filter_end = plan ? choose_filter(plan->from) : log_offset{};
   if (!plan || plan->from >= end_) {
     if (!awaiting_ && (plan || now >= look_again_ms_))
       await_end(plan.has_value());
@@ -92,10 +129,12 @@ void channel_reader::read_on(int64_t now) {
   }
   host_.ask_channel(atom::read_v, std::move(request))
     .then(
-      [this, asked = *plan, turn = read_turn_](const read_result& read) {
+      [this, asked = *plan, filter_end,
+       turn = read_turn_](const read_result& read) {
         reading_ = false;
-        if (turn == read_turn_ && spec_.replay)
-          on_read(up_to(read, end_), asked);
+        auto end = spec_.replay ? end_ : filter_end;
+        if (turn == read_turn_ && read.next > end)
+          on_read(up_to(read, end), asked);
         else if (turn == read_turn_)
           on_read(read, asked);
         host_.pump();
@@ -108,41 +147,10 @@ void channel_reader::read_on(int64_t now) {
       });
 }
 
-/// The new filter applies to all events that have not been tried. But events
-/// that the index has skipped with the old filter, while the subscription
-/// waited, stay skipped.
-void channel_reader::change_filter(bool was_paused) {
-  ++read_turn_; // An open read leaves out what the old filter does not want.
-  window_.drop_untried();
-  if (!awaiting_ || !awaited_)
-    return;
-  awaiting_ = false;
-  ++await_turn_;
-  if (reading_ || was_paused)
-    return;
-  reading_ = true;
-  host_.ask_channel(atom::read_v, read_request{end_, 1, 1, awaited_})
-    .then(
-      [this, from = end_, turn = read_turn_](const read_result& read) {
-        reading_ = false;
-        if (turn == read_turn_) {
-          window_.pass(from, read.batches.empty()
-                               ? read.next
-                               : read.batches.front().first_offset);
-          history_.filter_from = window_.touched().value;
-        }
-        note_end(read.end);
-        host_.pump();
-      },
-      [this](const caf::error&) {
-        reading_ = false;
-        host_.pump();
-      });
-}
-
 void channel_reader::await_end(bool wants_events) {
   awaiting_ = true;
-  awaited_ = wants_events ? filter_.interest() : nullptr;
+  awaited_ = wants_events && end_ >= earlier_filters_end() ? filter_.interest()
+                                                           : nullptr;
   auto heard = [this, turn = await_turn_] {
     if (turn == await_turn_)
       awaiting_ = false;
@@ -294,7 +302,9 @@ void channel_reader::forget_epoch() {
   history_.delivered = before.delivered;
   history_.subscriber.mark = before.subscriber.mark;
   history_.sinks.mark = before.sinks.mark;
-  history_.filter_mark = filter_.mark();
+  history_.filter_mark = filter_mark();
+  drop_earlier_filters();
+  expired_ = {};
   earliest_ = erased_counted_end_ = {};
   drop_erased({});
 }
@@ -324,7 +334,7 @@ event_batch channel_reader::on_fetched(const delivery_step& step,
         buffer_.add(batch, window_.low());
     return without_entry(read.batches.front().slice(0, 1));
   }
-  if (is_current && erased_.contains(step.offset)) {
+  if (is_current && is_erased(step.offset)) {
     window_.abandon(step.offset);
     window_.put_back(step, host_.now_ms());
   } else if (!has_event && is_current && read.epoch == window_.epoch()
@@ -354,20 +364,39 @@ void channel_reader::on_fetch_failed(const delivery_step& step,
     on_read_failed(why, step.offset);
 }
 
+/// Returns a hole if the copy is erased, or has just gone.
+read_result channel_reader::read_copy(log_offset offset,
+                                      const channel_status& channel) {
+  read_result read{{},          offset + 1,         channel.earliest,
+                   channel.end, channel.info.epoch, channel.erased};
+  if (auto copy = copies->find(offset); copy && !copy->empty())
+    read.batches.push_back(std::move(*copy));
+  return read;
+}
+
 /// Reads a failed event's id, which neither a cursor nor an attempt to forward
 /// a reply has. If the read fails, the list shows only the offset.
-void channel_reader::read_name(log_offset offset, std::function<void()> then) {
-  host_.ask_channel(atom::read_v, read_request{offset, 1, 1})
-    .then(
-      [this, offset, then](const read_result& read) {
-        if (!read.batches.empty() && read.batches[0].first_offset == offset)
-          failures_.name(offset, read.batches[0][0]);
-        then();
-      },
-      [then](const caf::error&) { then(); });
+void channel_reader::read_name(log_offset offset,
+                               std::function<void(const event_batch&)> then) {
+  read_at(
+    {offset, 1, 1},
+    [this, offset, then](const read_result& read) {
+      if (read.batches.empty() || read.batches[0].first_offset != offset)
+        return then({});
+      failures_.name(offset, read.batches[0][0]);
+      then(read.batches[0]);
+    },
+    [then](const caf::error&) { then({}); });
 }
 
 // -- erased events ------------------------------------------------------------
+
+bool channel_reader::is_erased(log_offset offset) const {
+  if (erased_.contains(offset))
+    return true;
+  auto copy = copies ? copies->find(offset) : std::nullopt;
+  return copy && copy->empty();
+}
 
 void channel_reader::drop_erased(storage::erased_set erased) {
   erased_ = std::move(erased);
@@ -424,9 +453,20 @@ void channel_reader::note_earliest(log_offset earliest) {
 }
 
 void channel_reader::expire_failures() {
-  if (failures_.first() >= earliest_.value)
+  if (failures_.size() == 0 || failures_.first() >= earliest_.value)
     return;
-  note_loss(failures_.expire(earliest_), loss_by_expiry);
+  // Events with a copy stay, so it would search them again at each read.
+  std::pair now{earliest_, copies ? copies->version() : 0};
+  if (now.second > 0 && std::exchange(expired_, now) == now)
+    return;
+  auto gone = failures_.expire(earliest_, copies ? copies->all()
+                                                 : spilled_events::event_map{});
+  note_loss(gone.lost, loss_by_expiry);
+  erased_events_ += gone.erased;
+  if (gone.erased > 0) {
+    buffer_.clear();
+    watch_.on_erased(/*has_failed=*/true);
+  }
   reports_.on_change();
 }
 
@@ -445,14 +485,16 @@ void channel_reader::skip_removed(log_offset up_to) {
   if (spec_.paused || window_.gone() || window_.probing()
       || watch_.is_stopped(host_.now_ms()))
     buffer_.clear();
-  if (auto lost = window_.on_trimmed(up_to, buffer_.first()); lost > 0) {
+  expire_failures();
+  failures_.close_holes(up_to);
+  if (auto lost = window_.on_trimmed(up_to, buffer_.first(), copies.get());
+      lost > 0) {
     note_loss(lost, loss_by_retention);
     watch_.on_error(std::to_string(lost) + " events below offset "
                     + std::to_string(up_to.value)
                     + " were removed by retention before they were delivered");
     failures_.forget_ended();
   }
-  failures_.stop_resending(0, up_to.value);
   if (damage_.offset() && *damage_.offset() < up_to)
     clear_damage();
 }

@@ -4,6 +4,7 @@
 #include "actors/subscription/cursor_history.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "storage/model/bytes.hpp"
@@ -16,6 +17,12 @@ namespace {
 /// as an empty span, and may drop it.
 constexpr uint64_t setting_spans_from = uint64_t{1} << 48;
 
+/// These are stored as settings of the kinds from 3 on, unless they are 0.
+constexpr uint64_t first_number_kind = 3;
+constexpr std::array numbers_in_spans{
+  &cursor_history::unlisted, &cursor_history::filter_generation,
+  &cursor_history::overtaken_end, &cursor_history::denied_ms};
+
 /// `first` holds the kind and mark of a setting, and `end` its offset plus 1.
 std::vector<cursor_history::span>
 settings_as_spans(const cursor_history& history) {
@@ -24,6 +31,9 @@ settings_as_spans(const cursor_history& history) {
     spans.push_back(
       {setting_spans_from | kind << 32U | value.mark, value.from + 1});
   };
+  for (size_t i = 0; i < numbers_in_spans.size(); ++i)
+    if (auto number = history.*numbers_in_spans[i]; number > 0)
+      add(first_number_kind + i, {0, number});
   if (history.subscriber.mark == 0)
     return spans;
   add(0, history.subscriber);
@@ -45,6 +55,8 @@ void take_span(cursor_history& history, cursor_history::span span) {
     history.sinks = value;
   else if (kind == 2)
     history.noted_from = value.from;
+  else if (kind - first_number_kind < numbers_in_spans.size())
+    history.*numbers_in_spans[kind - first_number_kind] = value.from;
 }
 
 } // namespace
@@ -215,6 +227,31 @@ std::optional<cursor_history> decode_history(std::string_view text) {
   if (!in.ok())
     return {};
   return history;
+}
+
+cursor_needs needs_of_cursor(std::string_view bytes, incarnation epoch) {
+  auto stored = decode_cursor(bytes);
+  if (!stored)
+    return {.pending = {}, .start = {}, .failure_counts = {UINT64_MAX}};
+  auto history = decode_history(stored->history).value_or(cursor_history{});
+  auto is_finished = history.replay_end && stored->low >= history.replay_end;
+  cursor_needs needs{is_finished ? log_offset{UINT64_MAX} : log_offset{}, {}};
+  if (stored->epoch != epoch) {
+    needs.start = needs.pending;
+    return needs;
+  }
+  needs.pending = std::max(needs.pending, stored->low);
+  if (history.replay_end) // It has only had its range.
+    needs.start = log_offset{UINT64_MAX};
+  else if (history.state_at(0) == event_state::before_start)
+    needs.start = log_offset{history.spans.front().end};
+  needs.failure_counts = {stored->given_up, history.listed, history.unlisted};
+  for (const auto& span : history.spans)
+    if (history.lacking > 0
+        && (span.state == event_state::failed
+            || span.state == event_state::unknown))
+      needs.lacking = {log_offset{history.lacking_from}, log_offset{span.end}};
+  return needs;
 }
 
 } // namespace eventd::actors

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/base/protocol/inquiry.hpp"
+#include "actors/channel/cursor_needs.hpp"
 #include "actors/subscription/cursor.hpp"
 
 namespace eventd::actors {
@@ -45,8 +46,15 @@ struct cursor_history {
   uint64_t noted_from = 0;
   uint64_t reached = 0; ///< The furthest offset reached before a seek.
   uint64_t listed = 0;  ///< The size of the list of failed events.
-  uint64_t lacking = 0; ///< Events that failed while the list was full.
+  uint64_t unlisted = 0; ///< The size of its `failed_runs`.
+  /// Failed events of which there is no record. An older eventd counted all
+  /// beyond the list like that.
+  uint64_t lacking = 0;
   uint64_t lacking_from = 0;
+  /// The `earlier_filter`s up to this generation no longer apply.
+  uint64_t filter_generation = 0;
+  uint64_t overtaken_end = 0;   ///< As in `delivery_window::failure_marks`.
+  uint64_t denied_ms = 0;       ///< The same, as a wall time.
   uint64_t failures_in_row = 0; ///< As in `subscription_status`.
   uint64_t replied_end = 0;     ///< No event from here on has had a reply.
   int32_t last_status = 0;
@@ -72,7 +80,7 @@ struct cursor_history {
   void add_duplicate(log_offset offset);
   bool has_duplicate(log_offset offset) const;
 
-  /// Counts a failed event that does not fit into the list.
+  /// Counts a failed event for which there is no room at all.
   void add_lacking(uint64_t offset);
 
   /// @param from the cursor before the seek
@@ -85,5 +93,8 @@ std::string encode(const cursor_history& history);
 
 /// Returns none if the text is empty or malformed.
 std::optional<cursor_history> decode_history(std::string_view text);
+
+/// A cursor that is damaged, or of another epoch, needs all events.
+cursor_needs needs_of_cursor(std::string_view bytes, incarnation epoch);
 
 } // namespace eventd::actors

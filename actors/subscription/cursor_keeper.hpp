@@ -97,7 +97,12 @@ public:
     auto here = window_.to_cursor(now);
     if (here.has_waits())
       here.written = host_.shard_time();
-    history_.listed = failures_.size();
+    history_.listed = failures_.listed.size();
+    history_.unlisted = failures_.unlisted.size();
+    auto marks = window_.marks(now);
+    history_.overtaken_end = marks.overtaken_end.value;
+    history_.denied_ms
+      = marks.denied_for_ms ? wiring_.wall_ms() - *marks.denied_for_ms : 0;
     failures_.save_reasons();
     if (spec_.replay)
       history_.replay_end = spec_.replay->end;
@@ -193,8 +198,10 @@ private:
       size_t open = 0;
       caf::error problem;
     };
-    auto changes = failures_.take_changes();
-    auto all = std::make_shared<progress>(progress{changes.size(), {}});
+    auto listed = failures_.listed.take_changes();
+    auto unlisted = failures_.unlisted.take_changes();
+    auto left = listed.size() + unlisted.size();
+    auto all = std::make_shared<progress>(progress{left, {}});
     auto ended = [this, all, then = std::move(then), version] {
       if (--all->open > 0)
         return;
@@ -203,17 +210,20 @@ private:
       else
         store_cursor(then, version);
     };
-    for (auto& page : changes)
-      ask_to_store(cursor_commit{storage::failure_row(spec_.uid, page.first),
-                                 whole_id(wiring_.info.id),
-                                 std::move(page.second),
-                                 &page == &changes.back()})
-        .then([ended] { ended(); },
-              [this, all, ended, number = page.first](const caf::error& why) {
-                failures_.put_back(number);
-                all->problem = why;
-                ended();
-              });
+    auto store = [&](std::vector<row_update>& pages, auto row_of, auto* owner) {
+      for (auto& [number, bytes] : pages)
+        ask_to_store(cursor_commit{row_of(spec_.uid, number),
+                                   whole_id(wiring_.info.id), std::move(bytes),
+                                   /*urgent=*/--left == 0})
+          .then([ended] { ended(); },
+                [owner, all, ended, number](const caf::error& why) {
+                  owner->put_back(number);
+                  all->problem = why;
+                  ended();
+                });
+    };
+    store(listed, storage::failure_row, &failures_.listed);
+    store(unlisted, storage::failed_runs_row, &failures_.unlisted);
   }
 
   void store_cursor(const cursor_commit& commit, uint64_t version) {

@@ -31,6 +31,9 @@ struct delivery_step {
   uint64_t generation = 0; ///< Identifies attempts from before a `reset`.
   int64_t until_ms = 0;
   bool is_next_in_line = false; ///< The events after it will follow soon.
+  /// The target has accepted an event that was sent after this one had failed.
+  bool is_overtaken = false;
+  uint64_t turn = 0; ///< Numbers the attempts of a window.
 };
 
 /// How an attempt changed the event's fate.
@@ -56,6 +59,9 @@ struct tracked_event {
   uint32_t attempts = 0; ///< Failed attempts on this leg.
   int64_t due_ms = 0;
   int32_t last_status = 0;
+  /// The window's turn and the time of its first failure, or its first denial.
+  uint64_t failed_turn = 0;
+  int64_t failed_ms = 0;
   uint64_t key = 0;
   std::optional<uint64_t> parked_for; ///< The member it was last parked for.
   uint64_t version = 0; ///< Of the change that must be durable; 0: none.

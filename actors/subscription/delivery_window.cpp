@@ -40,6 +40,8 @@ tracked_event to_tracked(const waiting_event& stored, int64_t now_ms) {
   event.attempts = stored.attempts;
   event.due_ms = now_ms + stored.due_in_ms;
   event.last_status = stored.last_status;
+  event.failed_turn = 1;
+  event.failed_ms = now_ms;
   event.is_postponed = stored.is_postponed;
   event.key = stored.key;
   event.reply = stored.reply;
@@ -195,13 +197,15 @@ uint64_t delivery_window::key_of(const event_view& event) const {
   return hash_of(event.id());
 }
 
-uint64_t delivery_window::on_trimmed(log_offset earliest, log_offset held) {
+uint64_t delivery_window::on_trimmed(log_offset earliest, log_offset held,
+                                     const spilled_events* copies) {
   auto before = skipped_;
   for (auto next = tracked().begin();
        next != tracked().end() && next->first < earliest;) {
     const auto& [offset, event] = *next++;
     if (!event.in_flight && event.reply.empty()
-        && (event.attempts > 0 || offset < held)) {
+        && (event.attempts > 0 || offset < held)
+        && !(copies && copies->has(offset))) {
       ++skipped_;
       finish(events_.at(offset));
     }
@@ -289,6 +293,30 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
   return here;
 }
 
+delivery_window::failure_marks delivery_window::marks(int64_t now_ms) const {
+  failure_marks found;
+  auto are_overtaken = true;
+  for (auto offset : retrying()) {
+    const auto& event = *find(offset);
+    are_overtaken = are_overtaken && is_overtaken(event);
+    if (are_overtaken)
+      found.overtaken_end = offset + 1;
+    if (is_denial(event.last_status) && !found.denied_for_ms)
+      found.denied_for_ms = now_ms - event.failed_ms;
+  }
+  return found;
+}
+
+void delivery_window::restore(const failure_marks& marks, int64_t now_ms) {
+  for (auto offset : retrying()) {
+    auto& event = events_.at(offset)->second;
+    if (offset < marks.overtaken_end)
+      event.failed_turn = 0;
+    event.failed_ms
+      = now_ms - std::max<int64_t>(marks.denied_for_ms.value_or(0), 0);
+  }
+}
+
 void delivery_window::shorten_waits(const cursor& from, int64_t now_ms) {
   for (size_t leg = 0; leg < from.paused_ms.size(); ++leg)
     if (auto& until_ms = paused_until_ms_[leg];
@@ -326,6 +354,8 @@ delivery_step delivery_window::next(int64_t now_ms) {
     step = {delivery_step::kind::send, *offset, event.wire_leg(),
             event.attempts + 1, generation_};
     step.is_next_in_line = *offset == line && !probing();
+    step.is_overtaken = is_overtaken(event);
+    step.turn = ++turn_;
     if (step.leg == delivery_leg::subscriber)
       is_turn_of_new_ = event.attempts > 0;
     return step;
@@ -409,7 +439,7 @@ bool delivery_window::may_take_fresh() const {
              && !is_endless(delivery_leg::subscriber));
 }
 
-/// Whether an event is retried on this leg until retention removes it.
+/// Whether the attempts of an event on this leg have no limit.
 bool delivery_window::is_endless(delivery_leg leg) const {
   return leg == delivery_leg::dead_letter
          || (!spec_.delivery.retry && spec_.dead_letter_uri.empty());
@@ -472,18 +502,56 @@ bool delivery_window::is_current(const delivery_step& sent) const {
 
 event_fate delivery_window::on_outcome(const delivery_step& sent,
                                        const delivery_outcome& outcome,
-                                       int64_t now_ms,
-                                       uint32_t chance_permille) {
+                                       int64_t now_ms, uint32_t chance_permille,
+                                       bool is_old) {
   auto was_probe = probes_.in_flight() == sent.offset;
   auto event = end_attempt(sent);
   if (!event)
     return event_fate::forgotten;
   group_.on_taken(events_, *event);
-  if (!outcome.hints.is_of_one_member)
-    judge_target(sent, was_probe, outcome, now_ms);
-  if (!is_failure(sent.leg, outcome))
+  if (!is_failure(sent.leg, outcome)) {
+    auto& accepted = accepted_turn_[index_of(sent.leg)];
+    accepted = std::max(accepted, sent.turn);
+    if (!outcome.hints.is_of_one_member)
+      judge_target(sent, was_probe, verdict::delivered, outcome, now_ms);
     return on_delivered(*event, sent.leg, outcome, now_ms);
-  return on_failed(*event, sent.leg, outcome, now_ms, chance_permille);
+  }
+  auto attempt = note_failure((*event)->second, sent, outcome, now_ms);
+  attempt.chance_permille = chance_permille;
+  if (!outcome.hints.is_of_one_member)
+    judge_target(sent, was_probe, classify(spec_.delivery, attempt), outcome,
+                 now_ms);
+  auto is_hopeless = is_old && sent.is_overtaken && is_endless(sent.leg)
+                     && sent.leg != delivery_leg::dead_letter
+                     && sent.attempt >= old_event_attempts_min
+                     && !postpones(outcome);
+  return on_failed(*event, attempt, outcome, now_ms, is_hopeless);
+}
+
+/// A denial is final only if the target has accepted another event since the
+/// first one, and before this attempt began. Otherwise the first event that
+/// gets through after an outage would doom all that were refused in it.
+failed_attempt delivery_window::note_failure(tracked_event& event,
+                                             const delivery_step& sent,
+                                             const delivery_outcome& outcome,
+                                             int64_t now_ms) {
+  auto is_denied = is_denial(outcome.status);
+  auto is_first
+    = event.attempts == 0 || (is_denied && !is_denial(event.last_status));
+  if (is_first) {
+    event.failed_turn = turn_;
+    event.failed_ms = now_ms;
+  }
+  return {.leg = sent.leg,
+          .attempts = std::max(event.attempts, event.attempts + 1),
+          .status = outcome.status,
+          .retry_after_ms = outcome.retry_after_ms,
+          .reason = outcome.hints.reason,
+          .may_be_outage = is_denied && is_endless(sent.leg)
+                           && sent.leg != delivery_leg::dead_letter
+                           && outcome.hints.reason == attempt_reason::other
+                           && (is_first || !sent.is_overtaken)
+                           && now_ms - event.failed_ms < denial_retry_ms};
 }
 
 void delivery_window::put_back(const delivery_step& sent, int64_t due_ms) {
@@ -516,6 +584,7 @@ delivery_window::end_attempt(const delivery_step& sent) {
 }
 
 void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
+                                   verdict judged,
                                    const delivery_outcome& outcome,
                                    int64_t now_ms) {
   // `Retry-After` applies to all events, not only to this one.
@@ -523,10 +592,6 @@ void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
                     + asked_pause_ms(spec_.delivery, outcome.status,
                                      outcome.retry_after_ms));
   auto& target = health_[index_of(sent.leg)];
-  auto judged = classify(spec_.delivery, {.leg = sent.leg,
-                                          .status = outcome.status,
-                                          .retry_after_ms = {},
-                                          .reason = outcome.hints.reason});
   if (judged != verdict::retriable || postpones(outcome)
       || (spec_.delivery.is_for_webhook && sent.leg == delivery_leg::subscriber
           && blames_event(outcome.status)))
@@ -564,10 +629,10 @@ event_fate delivery_window::on_delivered(event_table::entry event,
 }
 
 event_fate delivery_window::on_failed(event_table::entry event,
-                                      delivery_leg leg,
+                                      const failed_attempt& attempt,
                                       const delivery_outcome& outcome,
-                                      int64_t now_ms,
-                                      uint32_t chance_permille) {
+                                      int64_t now_ms, bool is_hopeless) {
+  auto leg = attempt.leg;
   ++totals_.attempts_failed;
   events_.count_failure(event, outcome.status);
   if (leg == delivery_leg::subscriber && asks_to_stop(outcome.status))
@@ -579,12 +644,9 @@ event_fate delivery_window::on_failed(event_table::entry event,
   }
   auto has_sink = !spec_.dead_letter_uri.empty();
   // A retry would make the subscriber repeat its work for the same reply.
-  auto move = has_bad_reply(leg, outcome)
+  auto move = is_hopeless || has_bad_reply(leg, outcome)
                 ? last_resort(has_sink)
-                : after_failure(spec_.delivery, has_sink,
-                                {leg, event->second.attempts, outcome.status,
-                                 outcome.retry_after_ms, chance_permille,
-                                 outcome.hints.reason});
+                : after_failure(spec_.delivery, has_sink, attempt);
   auto sink_is_closed
     = leg == delivery_leg::dead_letter && (!has_sink || ends_loop(outcome));
   if (move.what != next_move::kind::retry || sink_is_closed)

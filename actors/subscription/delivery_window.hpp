@@ -19,6 +19,7 @@
 #include "actors/subscription/pace.hpp"
 #include "actors/subscription/probe_picker.hpp"
 #include "actors/subscription/read_ahead.hpp"
+#include "actors/subscription/retry_policy.hpp"
 
 namespace eventd::actors {
 
@@ -49,6 +50,14 @@ public:
     uint64_t delivered = 0;
     uint64_t attempts_failed = 0;
     uint64_t dead_lettered = 0;
+  };
+
+  /// What a cursor lacks to tell a bad event from a target that is down.
+  struct failure_marks {
+    /// The waiting events below it are `delivery_step::is_overtaken`.
+    log_offset overtaken_end;
+    /// How long the oldest event that is denied has been so.
+    std::optional<int64_t> denied_for_ms;
   };
 
   delivery_window() = default;
@@ -101,8 +110,10 @@ public:
   /// Everything below `earliest` has left the log: it is skipped and counted,
   /// but for attempts on the wire and replies that are still to be handed on.
   /// @param held the caller still has the untried events from here on
+  /// @param copies a tracked event that has a copy stays
   /// @returns how many events were skipped
-  uint64_t on_trimmed(log_offset earliest, log_offset held = {});
+  uint64_t on_trimmed(log_offset earliest, log_offset held = {},
+                      const spilled_events* copies = nullptr);
 
   /// Makes no more attempts for erased events, and forgets how theirs ended.
   /// @returns how many of them it was tracking
@@ -132,9 +143,11 @@ public:
 
   /// Takes how an attempt ended.
   /// @param chance_permille 0 to 1000, drawn for this call
+  /// @param is_old the event keeps the default retention waiting, so it is not
+  ///   retried without a limit while the target accepts others
   event_fate on_outcome(const delivery_step& sent,
                         const delivery_outcome& outcome, int64_t now_ms,
-                        uint32_t chance_permille);
+                        uint32_t chance_permille, bool is_old = false);
 
   /// The attempt could not be made; it does not count, and is due again then.
   void put_back(const delivery_step& sent, int64_t due_ms);
@@ -239,6 +252,9 @@ public:
   void on_committed(uint64_t version) { events_.on_committed(version); }
 
   cursor to_cursor(int64_t now_ms) const;
+  failure_marks marks(int64_t now_ms) const;
+  /// Call it right after the constructor.
+  void restore(const failure_marks& marks, int64_t now_ms);
 
   /// Ends what is left of each `Retry-After`.
   void end_pauses(int64_t now_ms);
@@ -316,11 +332,17 @@ private:
   std::optional<event_table::entry> end_attempt(const delivery_step& sent);
   event_fate on_delivered(event_table::entry event, delivery_leg leg,
                           const delivery_outcome& outcome, int64_t now_ms);
-  event_fate on_failed(event_table::entry event, delivery_leg leg,
+  failed_attempt note_failure(tracked_event& event, const delivery_step& sent,
+                              const delivery_outcome& outcome, int64_t now_ms);
+  event_fate on_failed(event_table::entry event, const failed_attempt& attempt,
                        const delivery_outcome& outcome, int64_t now_ms,
-                       uint32_t chance_permille);
+                       bool is_hopeless);
+  bool is_overtaken(const tracked_event& event) const {
+    return event.attempts > 0
+           && accepted_turn_[index_of(event.leg)] > event.failed_turn;
+  }
   bool has_bad_reply(delivery_leg leg, const delivery_outcome& outcome) const;
-  void judge_target(const delivery_step& sent, bool was_probe,
+  void judge_target(const delivery_step& sent, bool was_probe, verdict judged,
                     const delivery_outcome& outcome, int64_t now_ms);
   event_fate end_leg(event_table::entry event, delivery_leg leg,
                      const delivery_outcome& outcome, int64_t now_ms);
@@ -348,6 +370,9 @@ private:
   token_bucket bucket_;
   std::optional<log_offset> hurried_; ///< See `try_now`.
   bool is_turn_of_new_ = false;
+  uint64_t turn_ = 1; ///< Of the newest attempt.
+  /// Of the newest attempt that each target has accepted.
+  std::array<uint64_t, 3> accepted_turn_{1, 1, 1};
 
   uint64_t version_ = 1;
   uint64_t urgent_version_ = 1;

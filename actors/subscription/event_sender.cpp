@@ -149,23 +149,20 @@ void event_sender::fetch(const delivery_step& step) {
   // The search for probes has pushed the next events out of the buffer.
   auto count = step.is_next_in_line ? limits::read_ahead_events_max : 1;
   ++fetches_;
-  host_
-    .ask_channel(atom::read_v,
-                 read_request{step.offset, count, reader_.buffer().portion()})
-    .then(
-      [this, step](const read_result& read) {
-        --fetches_;
-        auto may_send = host_.now_ms() >= keeper_.rests_until_ms();
-        if (auto event = reader_.on_fetched(step, read, may_send);
-            !event.empty())
-          dispatch(step, std::move(event));
-        host_.pump();
-      },
-      [this, step](const caf::error& why) {
-        --fetches_;
-        reader_.on_fetch_failed(step, why);
-        host_.pump();
-      });
+  reader_.read_at(
+    {step.offset, count, reader_.buffer().portion()},
+    [this, step](const read_result& read) {
+      --fetches_;
+      auto may_send = host_.now_ms() >= keeper_.rests_until_ms();
+      if (auto event = reader_.on_fetched(step, read, may_send); !event.empty())
+        dispatch(step, std::move(event));
+      host_.pump();
+    },
+    [this, step](const caf::error& why) {
+      --fetches_;
+      reader_.on_fetch_failed(step, why);
+      host_.pump();
+    });
 }
 
 /// The lineage and the cause are only stored with an event in a channel. No
@@ -415,7 +412,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   // An answer about an erased event is not kept.
   auto has_failed = window_.is_current(sent.step)
                     && window_.is_failure(sent.step.leg, outcome)
-                    && !reader_.erased().contains(sent.step.offset);
+                    && !reader_.is_erased(sent.step.offset);
   if (has_failed && window_.postpones(outcome))
     check_postponement(spec_, sent.step, sent.event.stored_at,
                        wiring_.wall_ms(), outcome);
@@ -423,7 +420,8 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     failures_.note_failure(sent, outcome, wiring_.wall_ms());
   watch_.on_outcome(sent.step.leg);
   auto fate = window_.on_outcome(sent.step, outcome, ended_us / 1'000,
-                                 static_cast<uint32_t>(random_() % 1'001));
+                                 static_cast<uint32_t>(random_() % 1'001),
+                                 has_failed && outlives_retention(sent));
   note_fate(sent, outcome.receipt, fate);
   const auto* waiting = has_failed ? window_.find(sent.step.offset) : nullptr;
   if (waiting && waiting->is_postponed)
@@ -437,6 +435,17 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   if (has_failed)
     reader_.skip_if_removed(sent.step.offset);
   reports_.on_change();
+}
+
+/// An attempt to pass a reply on does not have the event, but only the oldest
+/// event matters.
+bool event_sender::outlives_retention(const open_attempt& sent) const {
+  auto stored_ms = static_cast<int64_t>(sent.event.stored_at.value);
+  if (const auto& oldest = watch_.oldest;
+      sent.event.empty() && oldest && oldest->offset == sent.step.offset)
+    stored_ms = oldest->stored_ms;
+  return spec_.retention_waits && stored_ms > 0
+         && wiring_.wall_ms() - stored_ms >= default_retention_ms;
 }
 
 void event_sender::report_failure(const open_attempt& sent,
@@ -528,8 +537,8 @@ int64_t event_sender::pause_after_refusal(const open_attempt& sent) {
 void event_sender::note_fate(const open_attempt& sent, const std::string& token,
                              event_fate fate) {
   keeper_.note_receipts(sent, token, fate);
-  if (failures_.note_fate(sent, fate, reader_.earliest()))
-    reader_.read_name(sent.step.offset, [this] { host_.pump(); });
+  if (failures_.note_fate(sent, fate))
+    reader_.read_name(sent.step.offset, [this](const auto&) { host_.pump(); });
   if (fate == event_fate::given_up)
     ++wiring_.stats->undelivered;
   if (fate == event_fate::delivered && spec_.replay)
@@ -547,7 +556,7 @@ void event_sender::give_up_waiting(int64_t now) {
 void event_sender::withdraw_erased(const std::function<void()>& done) {
   std::set<std::string> urls;
   for (const auto& [id, sent] : attempts_)
-    if (reader_.erased().contains(sent.step.offset))
+    if (reader_.is_erased(sent.step.offset))
       urls.insert(sent.url);
   auto open = std::make_shared<size_t>(urls.size() + 1);
   auto ended = [open, done] {

@@ -64,6 +64,7 @@ private:
   span_ptr trace(const delivery_step& step, delivery_request& request) const;
   void tell_group_about(const delivery_step& step, delivery_request& request);
   void on_answer(uint64_t attempt_id, delivery_outcome outcome);
+  bool outlives_retention(const open_attempt& sent) const;
   void report_failure(const open_attempt& sent, const delivery_outcome& outcome,
                       event_fate fate);
   void warn_of_reply();

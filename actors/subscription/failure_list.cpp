@@ -25,22 +25,22 @@ bool failure_list::page::has(uint64_t first, uint64_t end) const {
 
 result<void> failure_list::load(std::string_view bytes) {
   auto events = decode_failed_events(bytes);
-  auto number = pages_.size();
-  pages_.emplace_back();
+  auto number = rows_.pages.size();
+  rows_.pages.emplace_back();
   write(number, events ? std::move(*events) : std::vector<failed_event>{});
-  if (!events)
-    return events.error();
-  changed_.erase(number);
-  return {};
+  if (events)
+    return {};
+  rows_.touch(number);
+  return events.error();
 }
 
 std::vector<failed_event> failure_list::events_of(size_t number) const {
-  auto events = decode_failed_events(pages_[number].bytes);
+  auto events = decode_failed_events(rows_.pages[number].bytes);
   return events ? std::move(*events) : std::vector<failed_event>{};
 }
 
 void failure_list::write(size_t number, std::vector<failed_event> events) {
-  auto& to = pages_[number];
+  auto& to = rows_.pages[number];
   for (auto offset : to.offsets)
     retrying_.erase(offset);
   size_ = size_ - to.offsets.size() + events.size();
@@ -53,21 +53,20 @@ void failure_list::write(size_t number, std::vector<failed_event> events) {
       retrying_[event.offset] = event.key;
   }
   to.bytes = encode_failed_events(std::move(events));
-  changed_.insert(number);
 }
 
 std::vector<failed_event> failure_list::list(uint64_t first, uint64_t end,
                                              size_t limit) const {
   std::vector<uint64_t> offsets;
-  for (const auto& x : pages_)
+  for (const auto& x : rows_.pages)
     std::ranges::copy_if(x.offsets, std::back_inserter(offsets),
                          [=](uint64_t y) { return y >= first && y < end; });
   std::ranges::sort(offsets);
   if (offsets.size() > limit)
     end = offsets[limit];
   std::vector<failed_event> found;
-  for (size_t i = 0; i < pages_.size(); ++i)
-    if (pages_[i].has(first, end))
+  for (size_t i = 0; i < rows_.pages.size(); ++i)
+    if (rows_.pages[i].has(first, end))
       for (auto& x : events_of(i))
         if (x.offset >= first && x.offset < end)
           found.push_back(std::move(x));
@@ -82,23 +81,20 @@ bool failure_list::put(const failed_event& event) {
     return true;
   if (size_ >= failed_events_max)
     return false;
-  size_t number = 0;
-  while (number < pages_.size()
-         && pages_[number].offsets.size() >= page_events_max)
-    ++number;
-  if (number == pages_.size())
-    pages_.emplace_back();
+  auto number = rows_.first_with(
+    [](const page& x) { return x.offsets.size() < page_events_max; });
   auto events = events_of(number);
   events.push_back(event);
   write(number, std::move(events));
+  rows_.touch(number);
   return true;
 }
 
 size_t failure_list::update(uint64_t first, uint64_t end,
                             const std::function<void(failed_event&)>& edit) {
   size_t count = 0;
-  for (size_t i = 0; first < end_ && i < pages_.size(); ++i) {
-    if (!pages_[i].has(first, end))
+  for (size_t i = 0; first < end_ && i < rows_.pages.size(); ++i) {
+    if (!rows_.pages[i].has(first, end))
       continue;
     auto events = events_of(i);
     for (auto& event : events) {
@@ -108,6 +104,7 @@ size_t failure_list::update(uint64_t first, uint64_t end,
       }
     }
     write(i, std::move(events));
+    rows_.touch(i);
   }
   return count;
 }
@@ -121,8 +118,8 @@ std::vector<uint64_t> failure_list::remove(uint64_t first, uint64_t end) {
 std::vector<uint64_t>
 failure_list::remove_if(const std::function<bool(uint64_t)>& goes) {
   std::vector<uint64_t> removed;
-  for (size_t i = 0; i < pages_.size(); ++i) {
-    if (std::ranges::none_of(pages_[i].offsets, std::ref(goes)))
+  for (size_t i = 0; i < rows_.pages.size(); ++i) {
+    if (std::ranges::none_of(rows_.pages[i].offsets, std::ref(goes)))
       continue;
     auto events = events_of(i);
     std::erase_if(events, [&](const failed_event& event) {
@@ -132,6 +129,7 @@ failure_list::remove_if(const std::function<bool(uint64_t)>& goes) {
       return true;
     });
     write(i, std::move(events));
+    rows_.touch(i);
   }
   std::ranges::sort(removed);
   return removed;
@@ -141,23 +139,11 @@ uint64_t failure_list::first() const {
   if (first_)
     return *first_;
   auto lowest = UINT64_MAX;
-  for (const auto& each : pages_)
+  for (const auto& each : rows_.pages)
     if (!each.offsets.empty())
       lowest = std::min<uint64_t>(lowest, std::ranges::min(each.offsets));
   first_ = lowest;
   return lowest;
-}
-
-std::vector<failure_list::change> failure_list::take_changes() {
-  // An empty page before another one stays, because loading ends at a gap.
-  while (!pages_.empty() && pages_.back().offsets.empty()) {
-    pages_.pop_back();
-    changed_.insert(pages_.size());
-  }
-  std::vector<change> changes;
-  for (auto i : std::exchange(changed_, {}))
-    changes.emplace_back(i, i < pages_.size() ? pages_[i].bytes : "");
-  return changes;
 }
 
 } // namespace eventd::actors

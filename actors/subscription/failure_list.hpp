@@ -7,17 +7,17 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/base/protocol/inquiry.hpp"
+#include "actors/channel/paged_rows.hpp"
 
 namespace eventd::actors {
 
-/// The most failed events that one subscription lists. It only counts further
-/// ones.
+/// The most failed events of which one subscription keeps the details. Further
+/// ones go into its `failed_runs`.
 inline constexpr size_t failed_events_max = 10'000;
 
 /// The events that a subscription has given up or sent to its dead letter sink.
@@ -26,14 +26,11 @@ inline constexpr size_t failed_events_max = 10'000;
 /// Threads: one. Blocking: never.
 class failure_list {
 public:
-  /// The number of a page, and its bytes. Empty bytes remove its row.
-  using change = std::pair<size_t, std::string>;
-
   /// Adds the next stored page. If it cannot be read, it counts as empty.
   /// @errors `ec::corrupt_record`
   result<void> load(std::string_view bytes);
 
-  size_t pages() const { return pages_.size(); }
+  size_t pages() const { return rows_.pages.size(); }
   size_t size() const { return size_; }
 
   /// Returns the lowest offset, or UINT64_MAX if the list is empty.
@@ -62,13 +59,13 @@ public:
 
   std::vector<uint64_t> remove_if(const std::function<bool(uint64_t)>& goes);
 
-  bool has_changes() const { return !changed_.empty(); }
+  bool has_changes() const { return rows_.has_changes(); }
 
   /// Returns the pages that must be stored, ascending.
-  std::vector<change> take_changes();
+  std::vector<row_update> take_changes() { return rows_.take_changes(); }
 
   /// Marks a page as changed again, because storing it has failed.
-  void put_back(size_t number) { changed_.insert(number); }
+  void put_back(size_t number) { rows_.touch(number); }
 
 private:
   struct page {
@@ -76,13 +73,14 @@ private:
     std::vector<uint64_t> offsets;
 
     bool has(uint64_t first, uint64_t end) const;
+    bool empty() const { return offsets.empty(); }
+    const std::string& encode() const { return bytes; }
   };
 
   std::vector<failed_event> events_of(size_t number) const;
   void write(size_t number, std::vector<failed_event> events);
 
-  std::vector<page> pages_;
-  std::set<size_t> changed_;
+  paged_rows<page> rows_;
   std::map<uint64_t, uint64_t> retrying_;
   size_t size_ = 0;
   uint64_t end_ = 0; ///< All listed offsets are below it.

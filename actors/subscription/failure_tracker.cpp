@@ -47,8 +47,7 @@ finding passed(const cursor_history& history, uint64_t offset, bool matches) {
   if (state == event_state::skipped)
     return {*state, "a seek moved past it before a delivery was confirmed"};
   if (state == event_state::failed)
-    return {*state, "it has failed, and was forgotten, or the "
-                    "list was full"};
+    return {*state, "it has failed, and was forgotten"};
   if (state)
     return {event_state::unknown, "no record of this part of the log is left"};
   if (offset < history.filter_from)
@@ -81,7 +80,52 @@ void note_changed_targets(const cursor_history& history, uint64_t offset,
   }
 }
 
+failed_event without_details(const failed_run& run) {
+  failed_event event;
+  event.offset = run.first;
+  event.at_ms = run.at_ms;
+  event.key = run.key;
+  event.is_retrying = run.is_retrying;
+  event.cause.is_dead_letter = run.is_dead_letter;
+  event.cause.runs
+    = {{.error = "eventd keeps the details of only "
+                 + std::to_string(failed_events_max) + " failed events"}};
+  return event;
+}
+
+void drop_run(const failed_run&, std::vector<failed_run>&) {}
+
 } // namespace
+
+std::vector<failed_event> failure_tracker::list(uint64_t first, uint64_t end,
+                                                size_t limit) const {
+  auto all = listed.list(first, end, limit);
+  for (const auto& run : unlisted.list(first, end, limit))
+    all.push_back(without_details(run));
+  std::ranges::sort(all, {}, &failed_event::offset);
+  all.resize(std::min(all.size(), limit));
+  return all;
+}
+
+bool failure_tracker::is_resent(uint64_t offset) const {
+  return listed.retrying().contains(offset)
+         || !unlisted.list(offset, offset + 1, 1, /*only_retrying=*/true)
+               .empty();
+}
+
+bool failure_tracker::remove(uint64_t offset) {
+  auto before = size();
+  if (before == 0)
+    return false;
+  listed.remove(offset, offset + 1);
+  unlisted.edit(offset, offset + 1, drop_run);
+  return size() < before;
+}
+
+void failure_tracker::forget_list() {
+  listed.remove(0, UINT64_MAX);
+  unlisted.edit(0, UINT64_MAX, drop_run);
+}
 
 failed_event& failure_tracker::trouble_of(log_offset offset,
                                           const tracked_event& tracked) {
@@ -107,8 +151,7 @@ void failure_tracker::note_failure(const open_attempt& sent,
   history_.last_status = trouble.cause.runs.back().status;
 }
 
-bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate,
-                                log_offset earliest) {
+bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate) {
   if (fate == event_fate::goes_on || fate == event_fate::forgotten)
     return false;
   auto offset = sent.step.offset.value;
@@ -118,32 +161,32 @@ bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate,
     history_.failures_in_row = 0;
     if (sent.step.leg == delivery_leg::reply)
       history_.replied_end = std::max(history_.replied_end, offset + 1);
-    if (!remove(offset, offset + 1).empty())
+    if (remove(offset))
       history_.mark(offset, offset + 1, event_state::delivered);
     return false;
   }
   // An event that is sent again and fails again is still only one event.
-  if (fate == event_fate::given_up && retrying().contains(offset)
+  if (fate == event_fate::given_up && is_resent(offset)
       && !list(offset, offset + 1, 1).front().cause.is_dead_letter)
     window_.uncount_given_up();
   auto& failed = trouble.mapped();
   failed.cause.is_dead_letter = fate == event_fate::dead_lettered;
   if (!sent.event.empty())
     name_event(failed, sent.event[0]);
-  // Free the places of events that retention has removed.
-  if (size() >= failed_events_max)
-    remove(0, earliest.value);
-  if (put(failed))
+  // An event stays in its row, because a move would need two writes.
+  if (unlisted.list(offset, offset + 1, 1).empty() && listed.put(failed))
     return failed.id.empty();
-  history_.add_lacking(offset);
+  if (!unlisted.put({offset, offset + 1, failed.at_ms, failed.key,
+                     failed.cause.is_dead_letter}))
+    history_.add_lacking(offset);
   return false;
 }
 
 bool failure_tracker::note_replayed(log_offset offset) {
-  auto is_resent = retrying().contains(offset.value);
-  if (remove(offset.value, offset.value + 1).empty())
+  auto was_resent = is_resent(offset.value);
+  if (!remove(offset.value))
     return false;
-  if (is_resent)
+  if (was_resent)
     window_.abandon(offset);
   history_.mark(offset.value, offset.value + 1, event_state::delivered);
   forget_ended();
@@ -155,7 +198,7 @@ void failure_tracker::name(log_offset offset, const event_view& event) {
   auto edit = [&](failed_event& x) { name_event(x, event); };
   if (auto found = troubles_.find(offset); found != troubles_.end())
     edit(found->second);
-  if (update(offset.value, offset.value + 1, edit) > 0)
+  if (listed.update(offset.value, offset.value + 1, edit) > 0)
     window_.touch();
 }
 
@@ -217,56 +260,121 @@ void failure_tracker::forget_ended() {
     history_.failures_in_row = 0;
 }
 
-uint64_t failure_tracker::expire(log_offset earliest) {
-  uint64_t lost = 0;
-  for (const auto& event : list(0, earliest.value, failed_events_max)) {
-    // The window counts those that are being sent again.
-    if (!event.cause.is_dead_letter && !window_.find(log_offset{event.offset}))
-      ++lost;
-  }
-  window_.count_skipped(lost);
-  if (remove(0, earliest.value).empty())
-    return lost;
-  window_.touch();
-  if (size() == 0)
+failure_tracker::expiry
+failure_tracker::expire(log_offset earliest,
+                        const spilled_events::event_map& copies) {
+  expiry gone;
+  auto before = size();
+  for (const auto& [offset, copy] : copies)
+    if (copy.empty() && remove(offset.value)) {
+      troubles_.erase(offset);
+      window_.abandon(offset);
+      ++gone.erased;
+    }
+  auto is_gone = [&](uint64_t offset) {
+    return offset < earliest.value && !copies.contains(log_offset{offset});
+  };
+  // The window counts those that are being sent again.
+  for (const auto& event : listed.list(0, earliest.value, failed_events_max))
+    if (is_gone(event.offset) && !event.cause.is_dead_letter
+        && !window_.find(log_offset{event.offset}))
+      ++gone.lost;
+  listed.remove_if(is_gone);
+  unlisted.edit(0, earliest.value, [&](const failed_run& run, auto& out) {
+    auto count_in = [&run](const auto& map) -> uint64_t {
+      return std::distance(map.lower_bound(log_offset{run.first}),
+                           map.lower_bound(log_offset{run.end}));
+    };
+    for (auto copy = copies.lower_bound(log_offset{run.first});
+         copy != copies.end() && copy->first.value < run.end; ++copy) {
+      auto& kept = out.emplace_back(run);
+      kept.first = copy->first.value;
+      kept.end = kept.first + 1;
+    }
+    if (!run.is_dead_letter)
+      gone.lost += run.size()
+                   - std::min(run.size(),
+                              count_in(copies) + count_in(window_.tracked()));
+  });
+  window_.count_skipped(gone.lost);
+  if (size() < before)
+    window_.touch();
+  if (size() < before && size() == 0)
     forget_ended();
-  return lost;
+  return gone;
+}
+
+void failure_tracker::close_holes(log_offset earliest) {
+  auto close = [this](uint64_t offset) {
+    if (log_offset at{offset}; !window_.find(at) && !window_.is_done(at)) {
+      window_.abandon(at);
+      resend_from_ = 0;
+    }
+  };
+  for (const auto& [offset, key] : listed.retrying())
+    if (offset < earliest.value)
+      close(offset);
+  for (const auto& run :
+       unlisted.list(0, earliest.value, SIZE_MAX, /*only_retrying=*/true))
+    close(run.first);
 }
 
 uint64_t failure_tracker::forget_erased(const storage::erased_set& erased) {
   std::erase_if(troubles_,
                 [&](const auto& x) { return erased.contains(x.first); });
-  auto removed = remove_if(
+  auto before = size();
+  listed.remove_if(
     [&](uint64_t offset) { return erased.contains(log_offset{offset}); });
-  if (!removed.empty())
+  unlisted.edit(0, UINT64_MAX, [&](failed_run run, auto& out) {
+    for (auto gap :
+         erased.ranges({log_offset{run.first}, log_offset{run.end}})) {
+      out.emplace_back(run).end = gap.first.value;
+      run.first = gap.end.value;
+    }
+    out.push_back(run);
+  });
+  if (size() < before)
     window_.touch();
   forget_ended();
-  return removed.size();
+  return before - size();
 }
 
 // -- sending again ------------------------------------------------------------
 
 void failure_tracker::resend(int64_t now) {
-  const auto& all = retrying();
-  size_t count = 0;
-  for (auto entry = all.lower_bound(resend_from_);
-       entry != all.end() && count < resent_at_once; ++entry) {
-    window_.reopen(log_offset{entry->first}, entry->second, now);
+  const auto& all = listed.retrying();
+  if (all.empty() && unlisted.retrying() == 0)
+    return;
+  auto entry = all.lower_bound(resend_from_);
+  auto more = unlisted.list(resend_from_, UINT64_MAX,
+                            resent_at_once + window_.retrying().size(),
+                            /*only_retrying=*/true);
+  auto run = more.begin();
+  for (size_t count = 0;
+       count < resent_at_once && (entry != all.end() || run != more.end());) {
+    auto is_listed
+      = run == more.end() || (entry != all.end() && entry->first < run->first);
+    log_offset offset{is_listed ? entry->first : run->first};
+    window_.reopen(offset, is_listed ? (entry++)->second : (run++)->key, now);
     // Those that fail again wait like any event, and do not hold up the rest.
-    const auto* tracked = window_.find(log_offset{entry->first});
+    const auto* tracked = window_.find(offset);
     if (!tracked || tracked->attempts == 0)
       ++count;
     else if (count == 0)
-      resend_from_ = entry->first + 1;
+      resend_from_ = offset.value + 1;
   }
 }
 
 void failure_tracker::stop_resending(uint64_t first, uint64_t end) {
-  auto next = retrying().lower_bound(first);
-  if (next == retrying().end() || next->first >= end)
-    return;
-  update(first, end, [](failed_event& x) { x.is_retrying = false; });
-  window_.touch();
+  auto next = listed.retrying().lower_bound(first);
+  if (next != listed.retrying().end() && next->first < end)
+    listed.update(first, end, [](failed_event& x) { x.is_retrying = false; });
+  if (unlisted.retrying() > 0)
+    unlisted.edit(first, end, [](const failed_run& run, auto& out) {
+      out.emplace_back(run).is_retrying = false;
+    });
+  if (has_changes())
+    window_.touch();
 }
 
 // -- inquiries ----------------------------------------------------------------
@@ -302,6 +410,8 @@ inquiry_answer failure_tracker::trace(const inquiry_request& request,
                                     : "it gets no more attempts"};
   } else if (window_.is_done(offset)) {
     found = passed(history_, request.first, request.matches);
+  } else if (request.first < history_.filter_from) {
+    found = {event_state::waiting, "an earlier filter decides on it"};
   } else {
     found.state
       = request.matches ? event_state::waiting : event_state::filtered;
@@ -352,17 +462,30 @@ inquiry_answer failure_tracker::list_waiting(const inquiry_request& request,
 }
 
 inquiry_answer failure_tracker::retry(const inquiry_request& request,
-                                      log_offset earliest) {
+                                      log_offset earliest,
+                                      const spilled_events* copies) {
   inquiry_answer answer;
   resend_from_ = 0;
-  update(request.first, request.end, [&](failed_event& event) {
-    if (request.verb == inquiry_verb::retry_period
-        && (event.at_ms < request.since_ms || event.at_ms > request.until_ms))
+  auto is_chosen = [&](int64_t first_ms, int64_t last_ms) {
+    return request.verb != inquiry_verb::retry_period
+           || (last_ms >= request.since_ms && first_ms <= request.until_ms);
+  };
+  listed.update(request.first, request.end, [&](failed_event& event) {
+    if (!is_chosen(event.at_ms, event.at_ms))
       return;
-    event.is_retrying = event.offset >= earliest.value;
+    log_offset at{event.offset};
+    event.is_retrying = at >= earliest || (copies && copies->has(at));
     ++(event.is_retrying ? answer.changed : answer.removed);
   });
-  if (request.end - request.first == 1 && request.first < earliest.value)
+  unlisted.edit(request.first, request.end, [&](failed_run run, auto& out) {
+    if (is_chosen(run.at_ms, run.at_ms + failed_run::span_ms - 1)) {
+      run.is_retrying = true;
+      answer.changed += run.size();
+    }
+    out.push_back(run);
+  });
+  if (request.end - request.first == 1 && request.first < earliest.value
+      && answer.changed == 0)
     answer.removed = 1; // It may have left the list already.
   return answer;
 }
@@ -385,19 +508,31 @@ inquiry_answer failure_tracker::retry_waiting(const inquiry_request& request,
   return answer;
 }
 
+void failure_tracker::forget(uint64_t offset, bool is_resent) {
+  log_offset at{offset};
+  if (is_resent)
+    window_.abandon(at);
+  if (window_.is_done(at))
+    history_.mark(offset, offset + 1, event_state::failed);
+  else if (is_resent) // Its attempt may still succeed.
+    history_.mark(offset, offset + 1, event_state::unknown);
+}
+
 inquiry_answer failure_tracker::drop(const inquiry_request& request) {
   inquiry_answer answer;
-  auto resent = retrying();
-  for (auto offset : remove(request.first, request.end)) {
-    log_offset at{offset};
-    if (resent.contains(offset))
-      window_.abandon(at);
-    if (window_.is_done(at))
-      history_.mark(offset, offset + 1, event_state::failed);
-    else if (resent.contains(offset)) // Its attempt may still succeed.
-      history_.mark(offset, offset + 1, event_state::unknown);
-    ++answer.changed;
-  }
+  answer.changed = size();
+  auto resent = listed.retrying();
+  for (auto offset : listed.remove(request.first, request.end))
+    forget(offset, resent.contains(offset));
+  unlisted.edit(
+    request.first, request.end, [this](const failed_run& run, auto&) {
+      if (!run.is_retrying && window_.is_done(log_offset{run.end - 1}))
+        return history_.mark(run.first, run.end, event_state::failed);
+      for (auto offset = run.first; run.is_retrying && offset < run.end;
+           ++offset)
+        forget(offset, /*is_resent=*/true);
+    });
+  answer.changed -= size();
   if (request.first == 0 && request.end == UINT64_MAX)
     history_.lacking = history_.lacking_from = 0;
   if (size() == 0)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/base/tracing/span.hpp"
+#include "actors/channel/failed_runs.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/failure_list.hpp"
@@ -25,24 +26,31 @@ struct open_attempt {
 };
 
 /// Knows why the events of a subscription have failed, both those in the window
-/// and those in its list. It sends listed events again, and answers inquiries.
-/// It has no clock and no actor. Threads: one.
-class failure_tracker : private failure_list {
+/// and those in its list. Of the failed events beyond the list it knows only
+/// the offsets. It sends both again, and answers inquiries. It has no clock and
+/// no actor. Threads: one.
+class failure_tracker {
 public:
   failure_tracker(delivery_window& window, cursor_history& history)
     : window_(window), history_(history) {}
 
-  using failure_list::first, failure_list::has_changes, failure_list::load,
-    failure_list::pages, failure_list::put_back, failure_list::size,
-    failure_list::take_changes;
+  /// For loading and storing.
+  failure_list listed;
+  failed_runs unlisted;
+
+  uint64_t size() const { return listed.size() + unlisted.size(); }
+  /// Returns the lowest offset, or UINT64_MAX if no event has failed.
+  uint64_t first() const { return std::min(listed.first(), unlisted.first()); }
+  bool has_changes() const {
+    return listed.has_changes() || unlisted.has_changes();
+  }
 
   failed_event& trouble_of(log_offset offset, const tracked_event& tracked);
   /// Call it before the window hears of the outcome.
   void note_failure(const open_attempt& sent, const delivery_outcome& outcome,
                     int64_t wall_ms);
   /// Returns true if it has listed the event, and needs a call of `name`.
-  bool note_fate(const open_attempt& sent, event_fate fate,
-                 log_offset earliest);
+  bool note_fate(const open_attempt& sent, event_fate fate);
   /// A replay has delivered the event. Returns whether it was in the list.
   bool note_replayed(log_offset offset);
 
@@ -55,11 +63,20 @@ public:
   void restore_reasons();
   void forget_ended();
   void forget_troubles() { troubles_.clear(); }
-  void forget_list() { remove(0, UINT64_MAX); }
+  void forget_list();
 
-  /// Drops from the list the events that retention has removed. Returns how
-  /// many of them never reached a dead letter sink.
-  uint64_t expire(log_offset earliest);
+  struct expiry {
+    uint64_t lost = 0;   ///< They never reached a dead letter sink.
+    uint64_t erased = 0; ///< Their copies were erased.
+  };
+
+  /// Drops the events that retention has removed, unless they have a copy.
+  expiry expire(log_offset earliest, const spilled_events::event_map& copies);
+
+  /// After a restart, an event that was being resent is a hole in the cursor.
+  /// This closes the holes that the log cannot fill, so that `resend` takes the
+  /// copies. Call it after `expire`.
+  void close_holes(log_offset earliest);
 
   /// Forgets the failures of erased events, and the answers about them. Call it
   /// after the window has dropped them. Returns how many were in the list.
@@ -76,11 +93,21 @@ public:
   inquiry_answer list_failures(const inquiry_request& request) const;
   inquiry_answer list_waiting(const inquiry_request& request, bool is_paused,
                               int64_t now, int64_t wall_ms);
-  inquiry_answer retry(const inquiry_request& request, log_offset earliest);
+  /// @param copies may be null
+  inquiry_answer retry(const inquiry_request& request, log_offset earliest,
+                       const spilled_events* copies);
   inquiry_answer retry_waiting(const inquiry_request& request, int64_t now);
   inquiry_answer drop(const inquiry_request& request);
 
 private:
+  /// Returns the first `limit` failed events from `first` up to `end`.
+  std::vector<failed_event> list(uint64_t first, uint64_t end,
+                                 size_t limit) const;
+  bool is_resent(uint64_t offset) const;
+  /// Returns whether the event was a failed one.
+  bool remove(uint64_t offset);
+  void forget(uint64_t offset, bool is_resent);
+
   delivery_window& window_;
   cursor_history& history_;
   /// Why the events in the window have failed so far.

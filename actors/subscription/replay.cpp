@@ -47,18 +47,7 @@ read_result up_to(read_result read, log_offset end) {
   if (!all.empty() && all.back().end_offset() > end)
     all.back() = all.back().slice(0, end - all.back().first_offset);
   read.next = std::min(read.next, end);
-  read.end = std::min(read.end, end);
   return read;
-}
-
-log_offset first_needed_by(std::string_view bytes, incarnation epoch) {
-  auto stored = decode_cursor(bytes);
-  if (!stored)
-    return {};
-  if (auto history = decode_history(stored->history);
-      history && history->replay_end && stored->low >= history->replay_end)
-    return log_offset{UINT64_MAX};
-  return stored->epoch == epoch ? stored->low : log_offset{};
 }
 
 } // namespace eventd::actors

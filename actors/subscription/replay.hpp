@@ -22,9 +22,4 @@ event_batch marked_as_replayed(const event_batch& event, std::string_view name);
 /// Returns the read as if the log ended at `end`.
 read_result up_to(read_result read, log_offset end);
 
-/// Returns the first offset that the log must keep for a stored cursor. Returns
-/// 0 if the bytes are not a cursor of this epoch. A finished replay needs no
-/// event.
-log_offset first_needed_by(std::string_view bytes, incarnation epoch);
-
 } // namespace eventd::actors

@@ -83,6 +83,8 @@ verdict classify(int32_t status) {
 }
 
 verdict classify(const delivery_policy& policy, const failed_attempt& attempt) {
+  if (attempt.may_be_outage)
+    return verdict::retriable;
   auto usual = classify(attempt.status);
   auto is_from_partner = policy.is_for_webhook
                          && attempt.leg == delivery_leg::subscriber

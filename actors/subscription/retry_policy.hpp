@@ -26,6 +26,18 @@ constexpr bool asks_to_stop(int32_t status) {
   return status == 410;
 }
 
+/// The subscriber rejects our credentials, or this event: 401 or 403.
+constexpr bool is_denial(int32_t status) {
+  return status == 401 || status == 403;
+}
+
+/// How long a denial is retried at most, unless the user has set a policy.
+inline constexpr int64_t denial_retry_ms = 3'600'000;
+
+/// An event that outlives the default retention gets at least this many
+/// attempts, so that a flaky subscriber can work off an old backlog.
+inline constexpr uint32_t old_event_attempts_min = 5;
+
 /// Wait of our own schedule before retry `n`: 0.5 s doubling to 30 s.
 /// @pre `n` from 1
 int64_t default_delay_ms(uint64_t n);
@@ -59,6 +71,8 @@ struct failed_attempt {
   /// in step.
   uint32_t chance_permille = 500;
   attempt_reason reason = {};
+  /// Nothing shows yet that a denial is about this event, and not about all.
+  bool may_be_outage = false;
 };
 
 /// Judges the status, but the profile `webhook` retries all that a subscriber
@@ -85,8 +99,8 @@ constexpr next_move last_resort(bool has_sink) {
 }
 
 /// Decides what follows a failed attempt:
-/// - neither `retry` nor a sink: a retriable outcome is retried until the
-///   event leaves retention; any other is given up;
+/// - neither `retry` nor a sink: a retriable outcome is retried without a
+///   limit; any other is given up;
 /// - a sink and no `retry`: one attempt, then the sink;
 /// - `retry` N: N + 1 attempts with pauses, then the sink, or given up.
 /// A postponement replaces the pause. Only `retry` limits their number.

@@ -58,22 +58,26 @@ void subscription_state::drop_replayed() {
 
 void subscription_state::start() {
   starting_ = true;
-  load_failures();
+  load_failures(/*has_list=*/false);
 }
 
-void subscription_state::load_failures() {
-  if (failures_.pages() == storage::failure_rows_max)
-    return load_cursor();
-  host_
-    .ask(wiring_.replica, atom::cursor_v,
-         storage::failure_row(spec_.uid, failures_.pages()))
+/// Loads the rows of the list, and then those of the events beyond it.
+void subscription_state::load_failures(bool has_list) {
+  if (!has_list && failures_.listed.pages() == storage::failure_rows_max)
+    return load_failures(/*has_list=*/true);
+  auto row = has_list
+               ? storage::failed_runs_row(spec_.uid, failures_.unlisted.pages())
+               : storage::failure_row(spec_.uid, failures_.listed.pages());
+  host_.ask(wiring_.replica, atom::cursor_v, std::move(row))
     .then(
-      [this](const std::string& bytes) {
+      [this, has_list](const std::string& bytes) {
         if (bytes.empty())
-          return load_cursor();
-        if (auto ok = failures_.load(bytes); !ok)
+          return has_list ? load_cursor() : load_failures(/*has_list=*/true);
+        if (auto ok = has_list ? failures_.unlisted.load(bytes)
+                               : failures_.listed.load(bytes);
+            !ok)
           watch_.on_error(ok.error().detail);
-        load_failures();
+        load_failures(has_list);
       },
       [this](const caf::error& why) { start_again(why); });
 }
@@ -105,6 +109,7 @@ void subscription_state::on_cursor(const std::string& bytes,
   if (!spec_.replay && !replay_name_of(spec_).empty())
     return start_again(to_caf(failure{ec::not_ready, "it is starting"}));
   reader_.note_end(channel.end);
+  reader_.copies = channel.spilled;
   erased_at_start_ = channel.erased.offsets;
   if (bytes.empty()) {
     reader_.forget_epoch();
@@ -121,7 +126,7 @@ void subscription_state::on_cursor(const std::string& bytes,
     nowhere.epoch = channel.info.epoch;
     window_ = delivery_window{spec_, nowhere, host_.now_ms()};
     history_.reached = channel.end.value;
-    history_.filter_mark = reader_.filter().mark();
+    history_.filter_mark = reader_.filter_mark();
     return pump();
   }
   keeper_.resume_waits(*from);
@@ -131,8 +136,9 @@ void subscription_state::on_cursor(const std::string& bytes,
     place(*from, true);
     // The list is stored first, so a crash can lose the count of those that
     // retention has taken off it.
-    if (channel.earliest.value > 0 && failures_.size() < history_.listed) {
-      window_.count_skipped(history_.listed - failures_.size());
+    if (auto counted = history_.listed + history_.unlisted;
+        channel.earliest.value > 0 && failures_.size() < counted) {
+      window_.count_skipped(counted - failures_.size());
       window_.touch();
     }
     return pump();
@@ -236,10 +242,19 @@ void subscription_state::place(const cursor& from, bool is_durable) {
   window_ = delivery_window{spec_, from, host_.now_ms()};
   auto known = decode_history(from.history);
   history_ = known.value_or(cursor_history{});
+  if (!is_durable)
+    reader_.drop_earlier_filters();
+  window_.restore(
+    {log_offset{history_.overtaken_end},
+     history_.denied_ms == 0
+       ? std::nullopt
+       : std::optional{wiring_.wall_ms()
+                       - static_cast<int64_t>(history_.denied_ms)}},
+    host_.now_ms());
   if (!known) // The cursor is new, or an older eventd has written it.
-    history_.filter_mark = reader_.filter().mark();
+    history_.filter_mark = reader_.filter_mark();
   // The list is shorter if it is damaged, or was stored just before a crash.
-  if (!known || failures_.size() < history_.listed) {
+  if (!known || failures_.size() < history_.listed + history_.unlisted) {
     auto state = is_durable ? event_state::unknown : event_state::before_start;
     history_.mark(0, window_.touched().value, state);
   }
@@ -260,11 +275,13 @@ void subscription_state::place(const cursor& from, bool is_durable) {
 
 /// A spec from another node has no filter, and nothing is delivered by it.
 void subscription_state::note_filter() {
-  if (!placed_ || !spec_.is_complete
-      || history_.filter_mark == reader_.filter().mark())
+  if (!placed_ || !spec_.is_complete)
     return;
-  history_.filter_mark = reader_.filter().mark();
-  history_.filter_from = window_.touched().value;
+  if (auto mark = reader_.filter_mark();
+      std::exchange(history_.filter_mark, mark) != mark)
+    history_.filter_from = window_.touched().value;
+  history_.filter_from
+    = std::max(history_.filter_from, reader_.earlier_filters_end().value);
 }
 
 /// It has no subscriber while it waits for that to exist.
@@ -289,13 +306,12 @@ void subscription_state::note_node_flag() {
 }
 
 void subscription_state::configure(subscription_spec changed) {
-  auto was_paused = spec_.paused;
   spec_ = std::move(changed);
   note_node_flag();
   host_.join_team(spec_);
   sender_.on_new_spec();
   window_.configure(spec_, host_.now_ms());
-  reader_.configure(placed_, was_paused);
+  reader_.configure(placed_);
   note_filter();
   note_targets();
   reports_.on_change();

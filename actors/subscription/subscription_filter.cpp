@@ -60,18 +60,18 @@ uint64_t mark_of(const event_filter* filter) {
   return filter ? lineage_hash(0, {filter->text()}) : 0;
 }
 
-bool subscription_filter::configure(
-  std::shared_ptr<const event_filter> filter) {
-  if (filter && filter_ ? *filter == *filter_ : filter == filter_)
-    return false;
-  filter_ = std::move(filter);
+void subscription_filter::configure(
+  const std::shared_ptr<const event_filter>& filter) {
+  if (filter == filter_)
+    return;
+  auto before = std::exchange(filter_, filter);
+  if (before && filter && *before == *filter)
+    return;
   paced_ = paced_filter{filter_ ? *filter_ : event_filter{}};
   interest_ = filter_ ? interest_of(*filter_) : nullptr;
   lookup_ = filter_ ? lookup_of(*filter_, /*counts_errors=*/true) : nullptr;
-  mark_ = mark_of(filter_.get());
   missed_ = 0;
   counted_end_ = {};
-  return true;
 }
 
 read_request

@@ -24,8 +24,7 @@ uint64_t mark_of(const event_filter* filter);
 class subscription_filter {
 public:
   /// @param filter null: all events match
-  /// @returns whether it differs from the one before
-  bool configure(std::shared_ptr<const event_filter> filter);
+  void configure(const std::shared_ptr<const event_filter>& filter);
 
   /// Returns what the channel's index can select for this filter, or null.
   const std::shared_ptr<const event_interest>& interest() const {
@@ -45,9 +44,6 @@ public:
                                  delivery_window& window, event_buffer& buffer);
 
   void learn(filter_findings found) { paced_.learn(std::move(found)); }
-
-  /// Returns `mark_of` its filter.
-  uint64_t mark() const { return mark_; }
 
   uint64_t errors() const { return errors_; }
 
@@ -92,7 +88,6 @@ private:
   std::shared_ptr<const event_interest> interest_;
   std::shared_ptr<const event_lookup> lookup_;
   uint32_t missed_ = 0; ///< Events of the last read that did not match.
-  uint64_t mark_ = 0;
   uint64_t passed_ = 0;
   uint64_t rejected_ = 0;
   uint64_t errors_ = 0;

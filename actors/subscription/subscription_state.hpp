@@ -22,7 +22,7 @@ private:
   using inquiry_promise = cursor_keeper::inquiry_promise;
 
   void start();
-  void load_failures();
+  void load_failures(bool has_list);
   void load_cursor();
   void on_cursor(const std::string& bytes, const channel_status& channel);
   bool is_start_late() const;

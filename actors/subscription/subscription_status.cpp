@@ -3,6 +3,7 @@
 
 // What SUBSCRIPTION reports, and how it answers inquiries.
 
+#include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/subscription_state.hpp"
 #include "storage/model/try.hpp"
 
@@ -74,6 +75,8 @@ subscription_status subscription_state::status() const {
     reader_.erased().count({window_.read_position(), reader_.end()}));
   report.oldest.open_since_seek = window_.in_flight() - window_.orphans();
   report.has_passed_seal = has_passed_seal();
+  if (auto end = reader_.earlier_filters_end(); window_.low() < end)
+    report.filter_from = end.value;
   if (seal_wait_.holds_back() && report.oldest.reason != wait_reason::none
       && !report.paused) {
     report.oldest.reason = wait_reason::in_line;
@@ -133,40 +136,52 @@ void subscription_state::date_oldest() {
   if (is_unread || reader_.damage().offset() == low
       || std::exchange(is_dating_, true))
     return;
-  host_.ask_channel(atom::read_v, read_request{low, 1, 1})
-    .then(
-      [this, date](const read_result& read) {
-        is_dating_ = false;
-        if (read.batches.empty() || read.epoch != window_.epoch())
-          return;
-        date(read.batches.front());
-        reports_.on_change();
-        pump();
-      },
-      [this](const caf::error&) { is_dating_ = false; });
+  reader_.read_at(
+    {low, 1, 1},
+    [this, date](const read_result& read) {
+      is_dating_ = false;
+      if (read.batches.empty() || read.epoch != window_.epoch())
+        return;
+      date(read.batches.front());
+      reports_.on_change();
+      pump();
+    },
+    [this](const caf::error&) { is_dating_ = false; });
 }
 
 // -- inquiries ----------------------------------------------------------------
 
-/// After a restart, the events must be read to learn their names.
+/// The names of an event are not kept beyond the list, nor in a cursor. If the
+/// read fails, the answer shows only the offset.
 void subscription_state::answer_with_names(inquiry_promise promise,
                                            const inquiry_request& request) {
-  auto list = [this, request] {
-    return failures_.list_waiting(request, spec_.paused, host_.now_ms(),
-                                  wiring_.wall_ms());
+  struct progress {
+    inquiry_answer answer;
+    size_t next = 0;
   };
-  auto open = std::make_shared<size_t>(1);
-  auto ended = [list, open, promise]() mutable {
-    if (--*open == 0)
-      promise.deliver(list());
-  };
-  for (const auto& event : list().events) {
-    if (event.id.empty()) {
-      ++*open;
-      reader_.read_name(log_offset{event.offset}, ended);
+  auto all = std::make_shared<progress>(
+    request.verb == inquiry_verb::list
+      ? failures_.list_failures(request)
+      : failures_.list_waiting(request, spec_.paused, host_.now_ms(),
+                               wiring_.wall_ms()));
+  // The events may be large, so it reads one after the other.
+  auto go_on = [state = this, all, promise](this auto self) -> void {
+    auto& events = all->answer.events;
+    while (all->next < events.size() && !events[all->next].id.empty())
+      ++all->next;
+    if (all->next == events.size()) {
+      inquiry_promise{promise}.deliver(std::move(all->answer));
+      return;
     }
-  }
-  ended();
+    auto& event = events[all->next++];
+    state->reader_.read_name(log_offset{event.offset},
+                             [&event, self](const event_batch& found) {
+                               if (!found.empty())
+                                 name_event(event, found[0]);
+                               self();
+                             });
+  };
+  go_on();
 }
 
 inquiry_answer subscription_state::count_erased_attempts() const {
@@ -175,10 +190,11 @@ inquiry_answer subscription_state::count_erased_attempts() const {
   answer.reply_uri = spec_.reply_uri;
   answer.dead_letter_uri = spec_.dead_letter_uri;
   for (const auto& [offset, event] : window_.tracked())
-    answer.total += reader_.erased().contains(offset) ? 1 : 0;
+    answer.total += reader_.is_erased(offset) ? 1 : 0;
   if (history_.state_at(0) == event_state::before_start) {
     log_offset start{history_.spans.front().end};
-    if (reader_.erased().count({start, std::max(start, reader_.end())}) == 0)
+    if (reader_.erased().count({start, std::max(start, reader_.end())}) == 0
+        && !(reader_.copies && reader_.copies->version() > 0))
       answer.state = event_state::before_start;
   }
   return answer;
@@ -196,7 +212,8 @@ subscription_state::change_failures(const inquiry_request& request) {
   inquiry_answer answer;
   if (!request.is_only_waiting)
     answer = drops ? failures_.drop(request)
-                   : failures_.retry(request, reader_.earliest());
+                   : failures_.retry(request, reader_.earliest(),
+                                     reader_.copies.get());
   log_offset offset{request.first};
   const auto* event
     = request.end - request.first == 1 ? window_.find(offset) : nullptr;
@@ -233,10 +250,9 @@ subscription_state::inquire(const inquiry_request& request) {
   if (!placed_ || !spec_.is_complete)
     return to_caf(failure{ec::not_ready, "the subscription is still starting"});
   if (request.verb == inquiry_verb::trace)
-    return failures_.trace(request, spec_, reader_.filter().mark());
-  if (request.verb == inquiry_verb::list)
-    return failures_.list_failures(request);
-  if (request.verb == inquiry_verb::list_waiting) {
+    return failures_.trace(request, spec_, reader_.filter_mark());
+  if (request.verb == inquiry_verb::list
+      || request.verb == inquiry_verb::list_waiting) {
     auto promise = host_.promise<inquiry_answer>();
     answer_with_names(promise, request);
     return promise;
@@ -253,6 +269,8 @@ subscription_state::inquire(const inquiry_request& request) {
         reader_.note_earliest(channel.earliest);
         if (channel.info.epoch == window_.epoch())
           reader_.note_erased(channel.erased.offsets);
+        if (change.verb == inquiry_verb::forget_erased)
+          reader_.expire_failures();
         if (change.verb == inquiry_verb::forget_erased)
           sender_.withdraw_erased(
             [=, this] { answer_change(promise, change); });

@@ -88,6 +88,8 @@ feature_set features_of_cursor(std::string_view name, channel_id channel,
                                std::string_view cursor) {
   if (name.starts_with(aside_row_prefix))
     return queue_feature.bit;
+  if (name.starts_with("spilled/"))
+    return spill_feature.bit;
   auto has_no_channel = channel.value == UINT32_MAX;
   return has_no_channel && has_aside_event(name, cursor) ? source_feature.bit
                                                          : 0;

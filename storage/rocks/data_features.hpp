@@ -46,9 +46,12 @@ inline constexpr data_feature retention_feature{
   "Parallel, erased events, or fingerprints of removed events that a dedup "
   "window needs"};
 
+inline constexpr data_feature spill_feature{
+  1024, 15, "failed events that have outlived the default retention"};
+
 inline constexpr std::array data_features{
-  later_feature, source_feature,     queue_feature,
-  timer_feature, deployment_feature, retention_feature};
+  later_feature,      source_feature,    queue_feature, timer_feature,
+  deployment_feature, retention_feature, spill_feature};
 
 inline constexpr std::string_view feature_mark_prefix = "data of eventd ";
 

@@ -48,8 +48,9 @@ bool has_only_plain_cursors(byte_reader in) {
     auto name = in.string();
     auto has_channel = in.varint() != UINT32_MAX;
     auto cursor = in.string();
-    auto has_only_numbers
-      = name.starts_with("clock/") || name.starts_with("removed/");
+    auto has_only_numbers = name.starts_with("clock/")
+                            || name.starts_with("removed/")
+                            || name.starts_with("holds/");
     if (!has_only_numbers
         && (name.find('/') != name.npos || !has_channel
             || !is_plain_cursor(cursor)))

@@ -19,4 +19,13 @@ inline std::string failure_row(std::string_view uid, size_t number) {
          + std::to_string(1'000 + number).substr(1);
 }
 
+/// The rows with the bare offsets of the failed events beyond those.
+inline constexpr std::string_view failed_runs_prefix = "runs/";
+inline constexpr size_t failed_runs_rows_max = 4'096;
+
+inline std::string failed_runs_row(std::string_view uid, size_t number) {
+  return std::string{failed_runs_prefix}.append(uid) + '/'
+         + std::to_string(number);
+}
+
 } // namespace eventd::storage

@@ -57,4 +57,19 @@ inline std::string seal_row(channel_id channel) {
   return std::string{seal_prefix} + std::to_string(channel.value);
 }
 
+inline constexpr std::string_view holds_prefix = "holds/";
+
+/// Names the cursor row that says what the default retention must keep.
+inline std::string holds_row(channel_id channel) {
+  return std::string{holds_prefix} + std::to_string(channel.value);
+}
+
+inline constexpr std::string_view spilled_prefix = "spilled/";
+
+/// Names a cursor row with copies of failed events. The numbers have no gaps.
+inline std::string spilled_row(channel_id channel, size_t number) {
+  return std::string{spilled_prefix} + std::to_string(channel.value) + '/'
+         + std::to_string(number);
+}
+
 } // namespace eventd::storage

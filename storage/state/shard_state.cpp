@@ -130,9 +130,10 @@ struct shard_state::command_applier {
   }
 
   void remove_failures(std::string_view uid) {
-    for (size_t i = 0; state.cursors_.erase(failure_row(uid, i)) > 0; ++i)
-      rows.push_back(remove_row(
-        state_key(state_row::cursor, state.shard_, failure_row(uid, i))));
+    for (auto row_of : {failure_row, failed_runs_row})
+      for (size_t i = 0; state.cursors_.erase(row_of(uid, i)) > 0; ++i)
+        rows.push_back(remove_row(
+          state_key(state_row::cursor, state.shard_, row_of(uid, i))));
   }
 
   void operator()(const put_cursors& x) {

@@ -82,7 +82,7 @@ void add_delivery_flags(creation& x) {
 }
 
 void add_log_flags(creation& x) {
-  add_retention_flags(x, "7d");
+  add_retention_flags(x, "7d, and longer until they are delivered");
   x.flags
     .add("--durability", setting("durability"),
          "memory loses the events when the node stops; default: fsync")

@@ -145,9 +145,8 @@ bool warn_of_lacking(const json::value& list) {
   const auto& all = array_at(list, {"lacking"});
   for (const auto& x : all) {
     auto partition = text_at(x, {"partition"});
-    std::cerr << "warning: the list was full, and lacks "
-              << text_at(x, {"count"}) << " failed events from offset "
-              << text_at(x, {"from"}) << " on"
+    std::cerr << "warning: the list lacks " << text_at(x, {"count"})
+              << " failed events from offset " << text_at(x, {"from"}) << " on"
               << (partition.empty() ? "" : " in partition " + partition)
               << "; a seek to that offset delivers all later events again\n";
   }

@@ -33,9 +33,11 @@ struct retrying_sources {
   bool operator==(const retrying_sources&) const = default;
 };
 
+inline constexpr int64_t default_retention_ms = 7 * 24 * 3'600'000LL;
+
 /// What a channel's owner can change at any time. Zero means: no limit, or off.
 struct channel_settings {
-  int64_t retention_age_ms = 7 * 24 * 3'600'000LL;
+  int64_t retention_age_ms = default_retention_ms;
   uint64_t retention_bytes = 0;
   uint64_t retention_events = 0;
   int64_t dedup_window_ms = 120'000;
@@ -45,8 +47,12 @@ struct channel_settings {
   /// until they are consumed or routed. Never sent either.
   std::optional<log_offset> keep_from = {};
   copy_policy copies = copy_policy::retained; ///< Never sent either.
-  /// The uids of its Subscriptions, unless copies are `retained`. Never sent.
-  std::vector<std::string> subscriptions = {};
+  /// Only set if copies are `none`. Never sent.
+  bool has_subscriptions = false;
+  /// Nobody has chosen this limit, so it waits for the events that are still
+  /// needed. Never sent.
+  bool is_age_default = false;
+  bool is_size_default = false; ///< The same for `retention_bytes`.
 
   bool is_dedup_window_set = false; ///< By a user. Never sent.
   retrying_sources retrying = {};   ///< Never sent.
@@ -61,6 +67,13 @@ struct channel_settings {
   /// For how long the channel remembers an event, for anybody's appends.
   int64_t longest_window_ms() const {
     return std::max(dedup_window_ms, retrying.window_ms);
+  }
+
+  /// Whether any of its limits waits for the events that are still needed.
+  bool waits() const {
+    return (is_age_default && retention_age_ms != 0)
+           || (is_size_default && retention_bytes != 0)
+           || copies != copy_policy::retained;
   }
 
   bool limits_size() const {

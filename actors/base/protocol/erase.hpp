@@ -53,12 +53,16 @@ struct erase_request {
   incarnation epoch;
   std::vector<uint64_t> offsets = {}; ///< Ascending.
   std::vector<erased_key> keys = {};
+  /// If set, it erases this selection of the `spilled_events` instead. Send it
+  /// only to a channel whose status counts some.
+  std::shared_ptr<const erase_selection> spilled = nullptr;
 };
 
 struct erase_answer {
   /// A replica hides the events once it has applied this entry.
   raft_index version;
   uint64_t forgotten_keys = 0; ///< There was no room to remember them.
+  erase_tally spilled = {};
 };
 
 /// Asks for the last events of a range that are not erased. The answer has the
@@ -92,11 +96,13 @@ void each_field(auto& f, erase_request& x) {
   f("epoch", x.epoch.value);
   f("o", x.offsets);
   f("k", x.keys);
+  f("spilled", x.spilled);
 }
 
 void each_field(auto& f, erase_answer& x) {
   f("version", x.version.value);
   f("forgotten", x.forgotten_keys);
+  f("spilled", x.spilled);
 }
 
 void each_field(auto& f, kept_events& x) {

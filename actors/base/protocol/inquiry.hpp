@@ -103,7 +103,7 @@ struct inquiry_answer {
   /// Ascending. In a trace it has the event, if an attempt has failed.
   std::vector<failed_event> events;
   uint64_t total = 0;   ///< All events in the list.
-  uint64_t lacking = 0; ///< Those that failed while the list was full.
+  uint64_t lacking = 0; ///< Failed events of which there is no record.
   uint64_t lacking_from = 0;
 
   uint64_t changed = 0; ///< Events that are sent again, or were dropped.

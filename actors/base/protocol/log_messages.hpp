@@ -72,6 +72,8 @@ struct channel_place {
   storage::erased_set erased;
   std::string erased_keys; ///< The row of `actors::erased_keys`.
   std::string seal;        ///< The row of `actors::seal_gate`.
+  std::string holds;       ///< The row of `actors::log_holds`.
+  std::vector<std::string> spilled; ///< The rows of `actors::spill_store`.
 };
 
 /// Where retention puts a channel's start.

@@ -18,6 +18,7 @@
 #include "actors/base/protocol/call_address.hpp"
 #include "actors/base/protocol/dedup_report.hpp"
 #include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/holds.hpp"
 #include "actors/base/protocol/log_messages.hpp"
 #include "actors/base/protocol/replay_spec.hpp"
 #include "actors/base/protocol/resolved_destination.hpp"
@@ -129,6 +130,9 @@ struct channel_status {
   /// Set if the channel has moved, and this is its old log: the number of its
   /// partitions. The PARTITIONER adds it.
   uint32_t partitions = 0;
+  hold_report held = {};
+  /// Null in an engine. Never sent to another node.
+  std::shared_ptr<const spilled_events> spilled = nullptr;
 };
 
 /// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
@@ -188,6 +192,14 @@ struct delivery_secrets {
   }
 };
 
+/// A filter that an edit has replaced. It still applies to the events that the
+/// log had at that time.
+struct earlier_filter {
+  uint64_t generation = 0; ///< Of the object after that edit.
+  log_offset end;
+  std::shared_ptr<const event_filter> filter; ///< Null: all events.
+};
+
 /// Everything SUBSCRIPTION needs to know; made of a valid manifest.
 struct subscription_spec {
   std::string uid; ///< metadata.uid: a new Subscription is a new cursor.
@@ -214,8 +226,11 @@ struct subscription_spec {
   /// False: it comes from another node, and nothing is delivered by it.
   bool is_complete = true;
   std::optional<replay_spec> replay = {};
-  /// Of the channel, if members can postpone events. 0: none, or not known.
+  /// Of the channel, if members can postpone events. 0: none, not known, or it
+  /// waits for them.
   int64_t retention_age_ms = 0;
+  bool retention_waits = false; ///< The channel has the default age.
+  std::vector<earlier_filter> earlier_filters = {}; ///< The oldest first.
   /// For `start_kind::offset`, if it names partitions. May have the
   /// `sealed_partition`.
   std::map<uint32_t, uint64_t> start_offsets = {};
@@ -319,8 +334,8 @@ struct subscription_status {
   uint64_t filter_passed = 0;   ///< Since the actor started.
   uint64_t filter_rejected = 0; ///< Since the actor started.
   std::string filter_error;     ///< The last one; empty: none.
-  uint64_t failed = 0;          ///< Events in the list of failed ones.
-  uint64_t failed_lacking = 0;  ///< Those that failed while it was full.
+  uint64_t failed = 0;          ///< Failed events that can be sent again.
+  uint64_t failed_lacking = 0;  ///< Those of which there is no record.
   /// Failed attempts since an event was last delivered.
   uint64_t failures_in_row = 0;
   int32_t last_status = 0; ///< Of the last of these; 0: no answer.
@@ -328,6 +343,8 @@ struct subscription_status {
   uint64_t erased = 0;     ///< Erased before their delivery, since it started.
   /// Its log is sealed, and no longer holds up the partitions.
   bool has_passed_seal = false;
+  /// Pending events below this offset have an earlier filter. 0: there is none.
+  uint64_t filter_from = 0;
 };
 
 } // namespace eventd::actors

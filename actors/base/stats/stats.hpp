@@ -18,6 +18,7 @@
 #include "actors/base/budgets/storage_meter.hpp"
 #include "actors/base/stats/copy_traffic.hpp"
 #include "actors/base/stats/disk_health.hpp"
+#include "actors/base/stats/subscription_table.hpp"
 #include "storage/log/log_clock.hpp"
 #include "storage/model/limits.hpp"
 
@@ -145,6 +146,9 @@ struct node_stats {
   std::array<eventd::storage::log_clock, limits::shards_max> clocks;
   disk_health disk;
   storage_meter storage;
+  subscription_table subscriptions;
+  /// Of the `spilled_events` of the channels that this node leads.
+  std::atomic<uint64_t> spilled_bytes{0};
   /// As shard 0 had it at the start, or in its last snapshot.
   std::atomic<uint64_t> channel_ids_end{0};
   object_stats objects;

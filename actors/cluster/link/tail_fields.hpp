@@ -60,6 +60,7 @@ void each_field(auto& f, channel_status& x) {
   f("earliest", x.earliest_ms);
   f("removed", x.removed_until_ms);
   f("sealed", x.is_sealed);
+  f("held", x.held);
 }
 
 void each_field(auto& f, subscription_status& x) {
@@ -74,6 +75,7 @@ void each_field(auto& f, subscription_status& x) {
   f("oldest", x.oldest);
   f("passedSeal", x.has_passed_seal);
   f("erased", x.erased);
+  f("filterFrom", x.filter_from);
 }
 
 void each_field(auto& f, delivery_request& x) {

@@ -109,6 +109,14 @@ bool note_queue_change(const object_ptr& queue, const json::object& old,
   return drops_sooner(was->declared, is->declared);
 }
 
+const stored_object*
+protected_among(const std::vector<const table_row*>& twins) {
+  for (const auto* twin : twins)
+    if (is_protected(*twin->object))
+      return twin->object.get();
+  return nullptr;
+}
+
 /// Checks a new version of a log's object, or a new object for a log that
 /// exists. Of twins, the one with the lowest rank decides.
 result<void> check_log(const object_table& table, const resource_kind& kind,
@@ -151,15 +159,19 @@ result<void> check_log(const object_table& table, const resource_kind& kind,
   auto is_shorter = limits.is_shorter_than(in_effect);
   auto is_lower = old && &kind == &queue_kind
                   && note_queue_change(deciding->object, *old, next, effects);
-  if (!is_shorter && !is_lower)
+  auto is_stricter = limits.is_stricter_than(in_effect);
+  if (!is_shorter && !is_lower && !is_stricter)
     return {};
-  if (old && is_protected(*old) && is_protected(next))
-    return refusal_by_protection(protector_of(table, log), no_shorter_limit);
-  for (const auto* twin : twins)
-    if (is_protected(*twin->object))
-      return refusal_by_protection(*twin->object, no_shorter_limit);
-  if (is_shorter)
-    effects.shortened.push_back({deciding->object, limits});
+  const auto* protector = old && is_protected(*old) && is_protected(next)
+                            ? &protector_of(table, log)
+                            : protected_among(twins);
+  if (protector && (is_shorter || is_lower))
+    return refusal_by_protection(*protector, no_shorter_limit);
+  if (protector)
+    effects.refusal_of_loss = refusal_by_protection(
+      *protector, "it cannot get a limit that removes events");
+  if (is_shorter || is_stricter)
+    effects.shortened.push_back({deciding->object, limits, !is_shorter});
   return {};
 }
 

@@ -21,6 +21,9 @@ struct log_effects {
   struct shortening {
     object_ptr log;
     retention_limits limits;
+    /// The age is longer than the default, but removes older events that are
+    /// held. So it matters only if there are any.
+    bool is_only_stricter = false;
   };
 
   /// A queue gets a new spec or a new policy, which may drop its messages.
@@ -35,6 +38,8 @@ struct log_effects {
   /// The Subscriptions of a flow whose backlog goes to another step.
   std::vector<object_ptr> redirected = {};
   std::vector<queue_change> queues = {};
+  /// Protection allows the change only if it removes no event.
+  std::optional<failure> refusal_of_loss = {};
 
   bool empty() const {
     return removed.empty() && shortened.empty() && redirected.empty()

@@ -39,9 +39,9 @@ public:
       removed_.insert(object->key);
     for (const auto& object : effects.removed)
       plan_removal(object);
-    for (const auto& [log, limits] : effects.shortened)
-      jobs_.emplace_back(log, [this, limits = limits](loss_notice& out) {
-        return count_shortened(out, limits);
+    for (const auto& change : effects.shortened)
+      jobs_.emplace_back(change.log, [this, change](loss_notice& out) {
+        return count_shortened(out, change);
       });
     for (const auto& object : effects.redirected)
       plan_backlog(object, backlog_fate::redirected);
@@ -232,7 +232,9 @@ private:
 
   /// Retention removes whole batches, so the count is an upper bound. For a
   /// limit in bytes it assumes that the events are of one size.
-  term_task<> count_shortened(loss_notice& out, retention_limits limits) const {
+  term_task<> count_shortened(loss_notice& out,
+                              log_effects::shortening change) const {
+    const auto& limits = change.limits;
     uint64_t all = 0;
     uint64_t going = 0;
     for (const auto& log : partitions_of(*out.object)) {
@@ -245,15 +247,17 @@ private:
         kept = std::min(kept, limits.bytes
                                 / std::max<uint64_t>(1, status->bytes / count));
       if (auto now_ms = static_cast<uint64_t>(core_.now());
-          limits.age_ms != 0 && limits.age_ms < now_ms) {
+          !limits.waits && limits.age_ms != 0 && limits.age_ms < now_ms) {
         auto first = co_await ask_log<log_offset>(
           log, atom::locate_v, log_time{now_ms - limits.age_ms});
         if (!first)
           co_return {};
         kept = std::min(kept, status->end - std::min(*first, status->end));
       }
-      all += count;
-      going += count - kept;
+      // The copies of failed events are older than all others.
+      auto copies = status->held.spilled;
+      all += count + copies;
+      going += count - kept + (kept < count || !limits.waits ? copies : 0);
     }
     // Retention spares the messages that a queue has not delivered.
     if (auto target = queues_.target_at(out.object->key);
@@ -262,11 +266,12 @@ private:
         going = std::min(going, all - std::min(all, *messages));
     out.events = going;
     out.is_bad = going > 0;
-    out.text = all == 0 ? ""
-                        : fmt::format("the shorter retention removes {} of the "
-                                      "{} of {}",
-                                      going, with_plural(all, "event"),
-                                      title_of(*out.object));
+    out.text = all == 0 || (going == 0 && change.is_only_stricter)
+                 ? ""
+                 : fmt::format("the shorter retention removes {} of the "
+                               "{} of {}",
+                               going, with_plural(all, "event"),
+                               title_of(*out.object));
     co_return {};
   }
 

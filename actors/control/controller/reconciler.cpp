@@ -219,6 +219,9 @@ term_task<> reconciler::edit_object(pending_change& change) {
   EVENTD_CO_TRY(co_await guard_events(change, current.document, *planned));
   if (auto* owner = core_.runner_of(*change.kind); owner && planned->created)
     EVENTD_CO_TRY(co_await owner->admit(*change.kind, *planned));
+  else if (owner && current.document && planned->action == edit_action::put)
+    EVENTD_CO_TRY(
+      co_await owner->admit_change(*change.kind, *current.document, *planned));
   response.warnings = planned->warnings;
   response.created = change.is_new = planned->created;
   if (request.dry_run) {
@@ -445,6 +448,9 @@ term_task<> reconciler::guard_events(pending_change& change,
   if (!effects || effects->empty() || !change.scope || is_dependent)
     co_return without_value(effects);
   change.losses = (co_await count_losses(core_, queues_, *effects)).value();
+  if (effects->refusal_of_loss
+      && std::ranges::any_of(change.losses, &loss_notice::is_bad))
+    co_return *effects->refusal_of_loss;
   change.end_tick = ticks + effect_ticks;
   // Another object may have been protected meanwhile.
   auto warnings = planned.warnings;

@@ -13,7 +13,9 @@
 #include "actors/extensions/engine/bridge.hpp"
 #include "actors/extensions/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/messaging/retention.hpp"
+#include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit.hpp"
@@ -42,6 +44,38 @@ std::string cause_of_waiting(const object_table& table,
 std::string key_in(const resource_kind& kind, const json::object& document) {
   return kind.key(string_at(document, "metadata.namespace"),
                   string_at(document, "metadata.name"));
+}
+
+/// Whether eventd has made it for the sockets of Rancher's handlers. It has no
+/// owner, because it lasts for as long as its channel.
+bool feeds_rancher_group(const table_row& row, const json::object& document) {
+  return row.object->name() == row.follows
+         && string_at(document, "spec.subscriber.ref.kind") == "Group"
+         && row.follows
+              == std::string{"rancher-"}.append(
+                string_at(document, "spec.subscriber.ref.name"));
+}
+
+/// Returns null if retention does not wait for it.
+subscription_table::subscriber_ptr subscriber_of(const table_row& row) {
+  auto document = document_in(&row);
+  if (!document || feeds_rancher_group(row, *document))
+    return nullptr;
+  const auto& kind = *row.object->kind;
+  auto filter = [object = row.object]() -> std::shared_ptr<const event_filter> {
+    auto own = parse_document(object->document());
+    auto manifest = own ? object->kind->read_subscription(*own) : own.error();
+    return manifest ? manifest->spec.filter : nullptr;
+  };
+  auto has_filter = find_path(*document, "spec.filter")
+                    || find_path(*document, "spec.filters")
+                    || !annotation_of(*document, "eventd.dev/filter").empty();
+  return std::make_shared<const log_subscriber>(
+    std::string{string_at(*document, "metadata.uid")}, std::string{kind.name},
+    kind.run_name(row.object->name()),
+    &kind != &replay_kind
+      && annotation_of(*document, "eventd.dev/start", "latest") == "latest",
+    has_filter ? std::function{filter} : nullptr);
 }
 
 } // namespace
@@ -102,11 +136,17 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
 
 void log_runner::subscription_changed(const stored_object& x,
                                       const table_row& before) {
-  uids_.erase(x.key);
-  const auto* row = core.table.find(x.key);
+  auto space = std::string{x.namespace_name()} + '/';
+  const auto* row = core.table.find_live(x.key);
+  auto& table = core.wiring.stats->subscriptions;
+  auto has_left = before.object && (!row || row->follows != before.follows);
+  if (has_left)
+    table.set(space + before.follows, x.key, nullptr);
+  if (row)
+    table.set(space + row->follows, x.key, subscriber_of(*row));
   const auto* log
     = core.table.find_log(x.namespace_name(), (row ? *row : before).follows);
-  if (log && log->settings.copies != copy_policy::retained)
+  if (log && log->settings.copies == copy_policy::none)
     open(*log);
 }
 
@@ -167,25 +207,6 @@ void log_runner::reloaded() {
         open(*log);
 }
 
-/// They come from the table, because one that does not run needs its events
-/// too.
-std::vector<std::string> log_runner::subscriptions_of(const log_part& log) {
-  std::vector<std::string> found;
-  for (const auto& own :
-       keys_of(kind_role::log, log.info.namespace_name, log.info.name))
-    for (const auto& key : core.table.users_of(own)) {
-      const auto* user = core.table.find_live(key);
-      if (!user || user->follows != log.info.name
-          || user->object->namespace_name() != log.info.namespace_name)
-        continue;
-      auto& uid = uids_[key];
-      if (uid.empty())
-        uid = uid_in(*user->object);
-      found.push_back(uid);
-    }
-  return found;
-}
-
 void log_runner::config_changed(const std::string& key) {
   for (const auto& user : topics_.users_of(key)) {
     // While the table is reloaded, it may have lost the object already.
@@ -213,8 +234,9 @@ void log_runner::open(const log_part& log) {
     settings.may_be_stale
       = stage_of(info.shard) == lead_stage::behind || core.table.is_reloading();
     settings.retrying = retrying_sources_of(log);
-    if (settings.copies != copy_policy::retained)
-      settings.subscriptions = subscriptions_of(log);
+    settings.has_subscriptions
+      = settings.copies == copy_policy::none
+        && core.wiring.stats->subscriptions.version_of(route_name(info)) != 0;
     settings.has_moved = log.has_moved();
     if (log.engine && partition_in(info.name))
       settings.topic = topics_.plan_of(log.engine->key);

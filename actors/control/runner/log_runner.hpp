@@ -76,7 +76,6 @@ private:
   void route(std::string_view namespace_name, const std::string& name);
   channel_actor make_partitioner(const log_part* log, const engine_route& x);
   void subscription_changed(const stored_object& x, const table_row& before);
-  std::vector<std::string> subscriptions_of(const log_part& log);
   void source_changed(const stored_object& x, const table_row& before);
   static retrying_source read_retrying_source(const stored_object* x);
   retrying_sources retrying_sources_of(const log_part& log) const;
@@ -96,8 +95,6 @@ private:
   /// What runs here: on which shard, and how.
   std::map<channel_id, std::pair<shard_id, channel_settings>> open_;
   std::map<std::string, engine_route> routes_; ///< By "namespace/name".
-  /// The uids of the Subscriptions that `subscriptions_of` has met, by key.
-  std::map<std::string, std::string> uids_;
   /// By the "namespace/name" of their log, which need not exist, and their uid.
   std::map<std::string, std::map<std::string, retrying_source>> sources_;
   /// Stored objects that are getting a log, which the table does not show yet.

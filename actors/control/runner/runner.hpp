@@ -87,6 +87,13 @@ public:
     co_return {};
   }
 
+  /// The same for a change. It may also add to the status.
+  virtual term_task<> admit_change(const resource_kind& /*kind*/,
+                                   const json::object& /*current*/,
+                                   edit& /*planned*/) {
+    co_return {};
+  }
+
   /// Adds what only the server can decide to a new object, or refuses it.
   virtual result<void> prepare(const resource_kind& /*kind*/,
                                json::object& /*document*/) {

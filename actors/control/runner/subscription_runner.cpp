@@ -15,6 +15,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "actors/base/protocol/group_target.hpp"
 #include "actors/base/protocol/partition.hpp"
+#include "actors/control/runner/filter_edits.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/objects/registry/channel_target.hpp"
@@ -34,7 +35,10 @@ uint64_t mark_of(const subscription_spec& x) {
   caf::binary_serializer sink{nullptr, bytes};
   auto copy = x;
   std::string filter{x.filter ? x.filter->text() : ""};
-  if (sink(copy, filter, copy.retention_age_ms, copy.delivery.is_for_webhook))
+  auto edit
+    = x.earlier_filters.empty() ? 0 : x.earlier_filters.back().generation;
+  if (sink(copy, filter, edit, copy.retention_age_ms, copy.retention_waits,
+           copy.delivery.is_for_webhook))
     return 0;
   // They are no part of what is sent to other nodes.
   if (x.cas)
@@ -151,7 +155,10 @@ result<resolved_subscription> resolve(const controller_core& core,
     made.spec.start_value
       = parse_rfc3339(string_at(document, "status.eventd.startTime"))
           .value_or(0);
-  if (log && log->has_own_log() && group_target_of(made.spec.subscriber_uri))
+  if (!log || !log->has_own_log())
+    return made;
+  made.spec.retention_waits = log->settings.is_age_default;
+  if (!made.spec.retention_waits && group_target_of(made.spec.subscriber_uri))
     made.spec.retention_age_ms = log->settings.retention_age_ms;
   return made;
 }
@@ -451,6 +458,12 @@ term_task<> subscription_runner::admit(const resource_kind& kind,
   co_return {};
 }
 
+term_task<> subscription_runner::admit_change(const resource_kind& kind,
+                                              const json::object& current,
+                                              edit& planned) {
+  return keep_earlier_filter(core, kind, current, planned);
+}
+
 result<void> subscription_runner::prepare(const resource_kind& kind,
                                           json::object& document) {
   if (&kind != &replay_kind)
@@ -554,7 +567,9 @@ subscription_runner::status(const status_frame& in,
   auto found = resolve(core, in.kind, document);
   if (!found) {
     facts.problem = found.error().detail;
-    return status_of(in, facts);
+    auto made = status_of(in, facts);
+    carry_earlier_filters(in.old_status, made);
+    return made;
   }
   facts.found = std::move(*found);
   facts.has_unused_secrets
@@ -586,6 +601,7 @@ subscription_runner::status(const status_frame& in,
   if (log && log->opened && log->engine
       && (in.old_status.empty() || !predates_move(*log, document)))
     made["eventd"] = start_in_engine(in, facts.found.spec, *log->engine);
+  carry_earlier_filters(in.old_status, made);
   return made;
 }
 

@@ -42,6 +42,8 @@ public:
   void reports(const object_query& what,
                const statistics_handler& then) override;
   term_task<> admit(const resource_kind& kind, edit& planned) override;
+  term_task<> admit_change(const resource_kind& kind,
+                           const json::object& current, edit& planned) override;
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
   placement where(const stored_object& x) const override;

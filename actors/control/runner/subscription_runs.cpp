@@ -10,6 +10,7 @@
 #include "actors/base/protocol/group_target.hpp"
 #include "actors/base/protocol/partition.hpp"
 #include "actors/cluster/cluster_clock.hpp"
+#include "actors/control/runner/filter_edits.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -60,6 +61,7 @@ std::vector<subscription_run> runs_of(const subscription_spec& spec,
     auto& own = part.spec;
     auto partition = partition_in(each.name);
     narrow_start(own, log, partition, is_older);
+    own.earlier_filters = earlier_filters_in(document, parts.size() - 1);
     // The range of a log that the Replay does not name is empty.
     if (auto& replay = own.replay)
       replay

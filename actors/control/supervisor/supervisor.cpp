@@ -17,7 +17,7 @@
 #include "actors/channel/delayed/schedule.hpp"
 #include "actors/extensions/engine/bridge.hpp"
 #include "actors/extensions/engine/partition_log.hpp"
-#include "actors/subscription/replay.hpp"
+#include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {
@@ -416,7 +416,7 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
   wiring.wall_ms = wiring_.wall_ms;
   wiring.reserve = wiring_.reserve;
   wiring.map = wiring_.map;
-  wiring.first_needed = first_needed_by;
+  wiring.needs_of = needs_of_cursor;
   wiring.index = wiring_.index;
   wiring.members = wiring_.members;
   wiring.compute = wiring_.compute;
@@ -506,6 +506,11 @@ void supervisor_state::report(channel_status x) {
   auto key = report_key(found->second.info);
   const auto& before = channel_reports_.at(key);
   x.scheduled = before.scheduled;
+  x.spilled = nullptr; // The copies go with their CHANNEL.
+  if (const auto *now = x.held.first(), *was = before.held.first();
+      now && wiring_.warn
+      && !(was && was->reason == now->reason && was->name == now->name))
+    wiring_.warn(describe(x.held, x.info.namespace_name, x.info.name));
   if (x.dedup.wanted_ms() > 0 && wiring_.warn)
     if (auto now_ms = wiring_.wall_ms();
         x.dedup.falls_short(now_ms) && !before.dedup.falls_short(now_ms))

@@ -56,9 +56,12 @@ constexpr auto short_names = std::to_array<std::string_view>({"ch"});
 channel_settings read_settings(annotation_reader& own) {
   channel_settings made;
   constexpr auto most = std::numeric_limits<int64_t>::max();
-  made.retention_age_ms
-    = own.duration("retention-age", "forever").value_or(made.retention_age_ms);
-  made.retention_bytes = own.number("retention-bytes", 0, most).value_or(0);
+  auto age_ms = own.duration("retention-age", "forever");
+  made.retention_age_ms = age_ms.value_or(default_retention_ms);
+  made.is_age_default = !age_ms;
+  auto bytes = own.number("retention-bytes", 0, most);
+  made.retention_bytes = bytes.value_or(0);
+  made.is_size_default = !bytes;
   made.retention_events = own.number("retention-events", 0, most).value_or(0);
   auto window_ms = own.duration("dedup-window");
   // Times begin in 1970, and a window must not reach back further.

@@ -26,7 +26,7 @@ extern const resource_kind rabbitmq_sink_kind;
 
 /// Reads an object of any kind that is a log. With the annotation
 /// `eventd.dev/retention-age: PT1H`, the log keeps events for an hour; without
-/// it, for seven days.
+/// it, for seven days, and longer while they are needed.
 /// @errors `ec::invalid_resource` with the path of the first wrong field
 result<channel_manifest> read_channel(const json::object& document);
 

@@ -100,6 +100,7 @@ std::string title_of(const stored_object& object) {
 bool retention_limits::is_shorter_than(const retention_limits& other) const {
   using namespace retention_parts;
   return copies > other.copies
+         || (is_stricter_than(other) && age_ms <= other.age_ms)
          || std::ranges::any_of(all_limits, [&](const auto& each) {
               return keeps_less(this->*each.value, other.*each.value);
             });
@@ -114,11 +115,13 @@ retention_limits retention_of(const resource_kind& kind,
   const auto& settings = manifest->settings;
   retention_limits found{static_cast<uint64_t>(settings.retention_age_ms),
                          settings.retention_bytes, settings.retention_events,
-                         settings.copies};
+                         settings.copies, settings.is_age_default};
   if (manifest->in_memory && found.bytes == 0)
     found.bytes = limits::memory_channel_bytes_default;
-  if (find_path(document, "status.eventd.engine"))
+  if (find_path(document, "status.eventd.engine")) {
     retention_parts::add_limits_of_spec(document, found);
+    found.waits = false;
+  }
   return found;
 }
 

@@ -33,6 +33,12 @@ struct retention_limits {
   uint64_t bytes = 0;
   uint64_t events = 0;
   copy_policy copies = copy_policy::retained;
+  bool waits = false; ///< The age is the default one.
+
+  /// Whether this age removes events for which that of `other` would wait.
+  bool is_stricter_than(const retention_limits& other) const {
+    return other.waits && !waits && age_ms != 0;
+  }
 
   /// Whether any of these limits keeps less than that of `other`.
   bool is_shorter_than(const retention_limits& other) const;

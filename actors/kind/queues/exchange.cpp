@@ -90,6 +90,7 @@ void add_exchange_retention(const json::object& document,
   // Before 0.7.0, a declare wrote the default as an annotation.
   auto has_old_default = is_declared && limits == 1
                          && settings.retention_bytes == durable_exchange_bytes;
+  settings.is_size_default = settings.is_size_default || has_old_default;
   if (copies == "none")
     settings.copies = copy_policy::none;
   else if (copies.empty() ? has_old_default : limits == 0)

@@ -80,6 +80,8 @@ public:
           answer.erased_keys
             = state.cursor_of(storage::erased_keys_row(request.channel));
         answer.seal = state.cursor_of(storage::seal_row(request.channel));
+        if (!request.is_for_schedule)
+          add_holds(answer, state, request.channel);
         answer.scheduled = row->scheduled;
         answer.shard_scheduled_bytes = state.scheduled_bytes();
         if (request.is_for_schedule)
@@ -141,6 +143,17 @@ public:
   }
 
 private:
+  static void add_holds(channel_place& place, const storage::shard_state& state,
+                        channel_id channel) {
+    place.holds = state.cursor_of(storage::holds_row(channel));
+    for (auto& rows = place.spilled;;) {
+      auto row = state.cursor_of(storage::spilled_row(channel, rows.size()));
+      if (row.empty())
+        return;
+      rows.push_back(std::move(row));
+    }
+  }
+
   struct awaited_index {
     raft_index at;
     index_promise promise;

@@ -96,12 +96,42 @@ uint64_t waited_s(int64_t since_ms, int64_t wall_ms) {
   return since_ms > 0 && since_ms < wall_ms ? (wall_ms - since_ms) / 1'000 : 0;
 }
 
+void hold_metrics(metric_rows<actors::channel_status>& rows) {
+  using status = actors::channel_status;
+  auto of_first = [](uint64_t actors::log_holder::* amount) {
+    return [amount](const status& x) {
+      const auto* holder = x.held.first();
+      return holder ? std::optional{holder->*amount} : std::nullopt;
+    };
+  };
+  rows.write("eventd_channel_held_events",
+             "Events that outlive the default retention, if there are any.",
+             of_first(&actors::log_holder::events));
+  rows.write("eventd_channel_held_bytes", "Payload bytes of those events.",
+             of_first(&actors::log_holder::bytes));
+  rows.write_label("eventd_channel_holder",
+                   "Who holds the oldest of those events.", "holder",
+                   [](const status& x) {
+                     const auto* holder = x.held.first();
+                     return holder ? actors::title_of(*holder) : std::string{};
+                   });
+  rows.write_label(
+    "eventd_channel_hold_release", "The command that releases them.", "command",
+    [](const status& x) {
+      const auto* holder = x.held.first();
+      return holder
+               ? release_command(*holder, x.info.namespace_name, x.info.name,
+                                 /*is_timeless=*/true)
+               : std::string{};
+    });
+}
+
 size_t channel_metrics(metrics_page& out,
                        const std::vector<actors::channel_status>& all,
                        int64_t wall_ms) {
   auto rank = [wall_ms](const auto& x) {
     return std::pair{!x.scheduled.problem.empty()
-                       || x.dedup.falls_short(wall_ms),
+                       || x.dedup.falls_short(wall_ms) || x.held.first(),
                      std::bit_width(x.bytes >> 20U)};
   };
   auto labels = [](const auto& x) {
@@ -128,6 +158,7 @@ size_t channel_metrics(metrics_page& out,
                return x.dedup.wanted_ms() > 0 ? std::optional{seconds}
                                               : std::nullopt;
              });
+  hold_metrics(rows);
   auto if_any = [](const auto& x, uint64_t number) {
     return x.scheduled.count > 0 ? std::optional{number} : std::nullopt;
   };

@@ -16,6 +16,8 @@
 
 #include "actors/base/object/document.hpp"
 #include "actors/base/protocol/inquiry.hpp"
+#include "actors/channel/failed_runs.hpp"
+#include "actors/channel/spill_store.hpp"
 #include "actors/extensions/queue/spilled_messages.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/objects/registry/registry.hpp"
@@ -23,6 +25,7 @@
 #include "runtime/base/net/clock.hpp"
 #include "runtime/cluster/backup/salvage.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/state/failure_rows.hpp"
 #include "storage/state/removal_record.hpp"
 #include "storage/state/rescue.hpp"
 
@@ -52,12 +55,46 @@ void move_cursor(actors::cursor& x, const rescued_channel& channel,
 }
 
 /// Removes the lost events from a list, and gives the others their offsets.
+/// @param has_copies those before the start of the log stay as they are
 template <class Event>
-void move_listed(std::vector<Event>& events, const rescued_channel& channel) {
-  std::erase_if(
-    events, [&](const Event& x) { return !channel.has(log_offset{x.offset}); });
+void move_listed(std::vector<Event>& events, const rescued_channel& channel,
+                 bool has_copies = false) {
+  auto stays = [&](const Event& x) {
+    return has_copies && log_offset{x.offset} < channel.row.start;
+  };
+  std::erase_if(events, [&](const Event& x) {
+    return !stays(x) && !channel.has(log_offset{x.offset});
+  });
   for (auto& x : events)
-    x.offset = decltype(x.offset){channel.moved(log_offset{x.offset}).value};
+    if (!stays(x))
+      x.offset = decltype(x.offset){channel.moved(log_offset{x.offset}).value};
+}
+
+std::string moved_runs(const std::string& row, const rescued_channel& channel) {
+  auto runs = actors::decode_failed_runs(row);
+  if (!runs)
+    return row;
+  auto moved = [&](uint64_t at) {
+    return at < channel.row.start.value ? at
+                                        : channel.moved(log_offset{at}).value;
+  };
+  for (auto& run : *runs) {
+    run.first = moved(run.first);
+    run.end = moved(run.end);
+  }
+  return actors::encode_failed_runs(*runs);
+}
+
+/// Drops the copies that the log has too, where they may get new offsets.
+std::string moved_copies(const std::string& row,
+                         const rescued_channel& channel) {
+  auto page = actors::spilled_page::decode(row);
+  if (!page)
+    return row;
+  std::erase_if(page->events, [&](const event_batch& copy) {
+    return copy.first_offset >= channel.row.start;
+  });
+  return page->encode();
 }
 
 /// Returns the row as it must be now, or nothing if it must go.
@@ -80,11 +117,15 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
     auto aside = actors::spilled_messages::decode(row.cursor);
     return aside && aside->keep_only(trimmed) ? aside->encode() : row.cursor;
   }
+  if (name.starts_with(storage::failed_runs_prefix))
+    return moved_runs(row.cursor, channel);
+  if (name.starts_with(storage::spilled_prefix))
+    return moved_copies(row.cursor, channel);
   if (name.starts_with("failed/")) {
     auto events = actors::decode_failed_events(row.cursor);
     if (!events)
       return row.cursor;
-    move_listed(*events, channel);
+    move_listed(*events, channel, /*has_copies=*/true);
     return actors::encode_failed_events(std::move(*events));
   }
   auto x = actors::decode_cursor(row.cursor);

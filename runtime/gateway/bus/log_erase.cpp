@@ -61,8 +61,10 @@ task<> log_erase::run(bool is_first_pass) {
   if (is_first_pass && !is_queue && selection_.offsets.empty()
       && !log_.object->kind->plural.ends_with("sinks"))
     note(co_await erase_delayed());
-  if (found_)
+  if (found_) {
     note(co_await erase_stored());
+    note(co_await erase_spilled());
+  }
   // An earlier erase may have ended before it came this far.
   auto has_holes = found_ && found_->status.erased.version.value != 0;
   if (!only_counts_ && has_holes && !found_->status.info.in_memory)
@@ -137,6 +139,24 @@ task<result<void>> log_erase::erase_stored() {
       break;
     }
   co_return co_await commit();
+}
+
+/// It comes after the log, because retention may copy an event out meanwhile.
+task<result<void>> log_erase::erase_spilled() {
+  EVENTD_CO_ASSIGN(auto now, co_await bus_.status_of(log_.key));
+  if (now.held.spilled == 0)
+    co_return result<void>{};
+  auto selection = std::make_shared<actors::erase_selection>(selection_);
+  selection->is_dry_run = only_counts_;
+  actors::erase_request request{.epoch = request_.epoch, .spilled = selection};
+  auto question = bus_.ask_channel<actors::erase_answer, actors::erasing_actor>(
+    log_.key, actors::atom::erase_v, request);
+  EVENTD_CO_ASSIGN(auto answer, co_await std::move(question));
+  log_.tally.add(answer.spilled);
+  log_.version = std::max(log_.version, answer.version);
+  // An earlier erase may have ended before it told the followers.
+  has_erased_ = has_erased_ || !only_counts_;
+  co_return result<void>{};
 }
 
 task<result<void>> log_erase::erase_range(storage::offset_range range) {

@@ -62,6 +62,7 @@ private:
   void note(const result<void>& outcome);
   task<result<void>> erase_delayed();
   task<result<void>> erase_stored();
+  task<result<void>> erase_spilled();
   task<result<void>> erase_range(storage::offset_range range);
   task<result<void>> erase_in_queue();
   task<result<void>> tell_followers();

@@ -136,8 +136,11 @@ TEST_CASE_METHOD(crowded_node,
   begin(GENERATE(false, true));
   auto set_by_user = open_consumed("user", {});
   auto plain = open_consumed("plain", {.copies = copy_policy::if_room});
-  auto followed = open_consumed(
-    "followed", {.copies = copy_policy::if_room, .subscriptions = {"uid"}});
+  stats->subscriptions.set(
+    space + "/followed", "key",
+    std::make_shared<log_subscriber>("uid", "Subscription", "s",
+                                     /*starts_at_end=*/false));
+  auto followed = open_consumed("followed", {.copies = copy_policy::if_room});
   CHECK(earliest_soon(open_consumed("none", {.copies = copy_policy::none}))
         == 2);
   fill(room / 3);

@@ -160,11 +160,11 @@ TEST_CASE_METHOD(source_fixture,
                  "a source is not Ready while its sink refuses all events",
                  "[actors][source]") {
   order.channel.clear();
-  world->statuses = {401, 401, 401};
+  world->statuses = {400, 400, 400};
   auto x = start(counter_plan(3));
   advance(2'000);
   CHECK(world->report.reason == "SinkRefuses");
-  CHECK(world->report.message == "the sink refused an event: HTTP status 401");
+  CHECK(world->report.message == "the sink refused an event: HTTP status 400");
   auto y = self->request(x, caf::infinite, atom::hook_v, hook_request{{}, "x"});
   advance(2'000);
   y.receive([](const hook_answer&) {}, [](const caf::error&) { FAIL(); });

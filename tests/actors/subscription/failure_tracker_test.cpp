@@ -24,15 +24,15 @@ TEST_CASE("an event that was given up is listed, and retried only while the "
   CHECK(history.last_status == 503);
   auto fate = world.answer(sent.step, answered(503));
   REQUIRE(fate == event_fate::given_up);
-  CHECK(failures.note_fate(sent, fate, log_offset{0}));
+  CHECK(failures.note_fate(sent, fate));
   CHECK(failures.size() == 1);
   CHECK_FALSE(failures.error_of(sent.step.offset));
 
   inquiry_request all;
   all.verb = inquiry_verb::retry;
   all.end = UINT64_MAX;
-  CHECK(failures.retry(all, log_offset{1}).removed == 1);
-  CHECK(failures.retry(all, log_offset{0}).changed == 1);
+  CHECK(failures.retry(all, log_offset{1}, nullptr).removed == 1);
+  CHECK(failures.retry(all, log_offset{0}, nullptr).changed == 1);
   CHECK(failures.drop(all).changed == 1);
   CHECK(failures.size() == 0);
   CHECK(history.state_at(0) == event_state::failed);

@@ -35,7 +35,7 @@ struct replay_world : subscription_world {
   }
 
   log_offset needed() const {
-    return first_needed_by(replica->durable, channel->epoch);
+    return needs_of_cursor(replica->durable, channel->epoch).pending;
   }
 
   subscription_spec spec = a_spec();

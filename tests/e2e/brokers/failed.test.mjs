@@ -256,3 +256,25 @@ test('the list and the trace show only what the caller may read', async (t) => {
   await until(() => reader.get('channels/c/trace?id=0'), { subscriptions: [{ state: 'delivered',
     subscriber: /local$/, next: [{ event: undefined, target: 'npm/next', unknown: /may not read/ }] }] });
 });
+
+test('failed events beyond the 10 000 with details are counted, listed and resent, also after a crash', async (t) => {
+  const at = new BrokerScene(t, await launch(t));
+  const count = 10_300;
+  const accepted = new Set();
+  let isBroken = true;
+  await at.broker();
+  await at.trigger('t', {}, ({ id }) => isBroken ? 422 : accepted.add(id) && 204, { 'eventd.dev/ordering': 'unordered' });
+  for (let first = 0; first < count; first += 2575)
+    await at.send(...range(2575, first).map((id) => event(id)));
+  await at.shows('triggers/t', { eventd: { failed: count, failedLacking: 0 } });
+  has(await at.http('DELETE', 'triggers/t/failed?state=failed&offset=10200'), { body: { dropped: 1 } });
+  at.node.child.kill('SIGKILL');
+  await at.node.ended;
+  await at.node.start();
+  has(await until(() => at.http('GET', 'triggers/t/failed?from=10199&limit=2'), { status: 200 }),
+    { body: { total: count - 1, items: [{ offset: 10_199, id: '10199', state: 'failed' }, { offset: 10_201 }] } });
+  isBroken = false;
+  has(await at.http('POST', 'triggers/t/failed/retry'), { body: { retried: count - 1 } });
+  await at.shows('triggers/t', { eventd: { failed: 0, pending: 0 } });
+  has(accepted.size, count - 1);
+});

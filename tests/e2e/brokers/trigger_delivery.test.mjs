@@ -3,9 +3,11 @@
 
 // What becomes of an event of a Broker: retries, dead letters, replies, crashes.
 
+import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { BrokerScene, brokerRef, ofType, withBrokers, withIds } from '../support/broker_scene.mjs';
+import { eventctl } from '../support/client_tools.mjs';
 import { startCluster } from '../support/cluster.mjs';
 import { launch, soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
@@ -152,4 +154,31 @@ test('a Trigger goes on when its leader is lost', soakOnly, async (t) => {
     ['--shards', '1', '--election-timeout-ms', '4000', '--log-level', 'error']);
   const at = new BrokerScene(t, cluster.nodes[1]);
   await survives(at, () => cluster.nodes[0].child.kill('SIGKILL'));
+});
+
+it('a changed filter leaves the backlog alone, until the seek that its answer names', async (at) => {
+  await at.broker();
+  const sink = await at.trigger('t', ofType('a'), undefined, { 'eventd.dev/paused': 'true' });
+  const sendAll = (round) => at.send(...['a', 'b', 'c'].map((type) => event(type + round, { type })));
+  const setType = async (type) => has(await at.change('triggers/t', { spec: ofType(type) }), { status: 200 }).headers.warning;
+  const setPaused = (paused) => at.change('triggers/t', { metadata: { annotations: { 'eventd.dev/paused': String(paused) } } });
+  await sendAll(1);
+  assert.match(await setType('b'), new RegExp(`3 older event.* eventctl trigger seek ${at.namespace}/t --to 0`));
+  await sendAll(2);
+  // Edits without events between them use up none of the eight places.
+  for (const type of [...'xyxyxyxyx', 'c'])
+    await setType(type);
+  await sendAll(3);
+  await at.shows('triggers/t', { eventd: { earlierFilter: { until: 6 } } });
+  await setPaused(false);
+  for (const id of ['a1', 'b2', 'c3'])
+    has(await sink.next({}), { id });
+
+  await at.shows('triggers/t', { eventd: { pending: 0 } });
+  await setPaused(true);
+  await sendAll(4);
+  const [, command] = /run: eventctl ([^"]*)/.exec(await setType('a'));
+  await eventctl(at.node, ...command.split(' '));
+  await setPaused(false);
+  has(await sink.next({}), { id: 'a4' });
 });

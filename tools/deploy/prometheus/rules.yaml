@@ -176,6 +176,19 @@ groups:
       summary: >-
         The dedup window of {{ $labels.channel }} is shorter than configured, so
         duplicates may be stored. See status.eventd.dedupWarning for the reason.
+  - alert: EventdRetentionHeld
+    expr: max by (job, channel) (eventd_channel_held_bytes) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $own := printf "{job=%q,channel=%q}" $labels.job $labels.channel -}}
+        {{ $labels.channel }} keeps {{ humanize1024 $value }}B beyond its
+        default retention, for
+        {{- range query (printf "count by (holder) (eventd_channel_holder%s)" $own) }}
+        {{ .Labels.holder }}{{ end }}. To release that, run:
+        {{- range query (printf "count by (command) (eventd_channel_hold_release%s)" $own) }}
+        {{ .Labels.command }}{{ end }}
   - alert: EventdMessagesWait
     expr: max by (job, queue) (eventd_queue_oldest_waiting_seconds) > 300
     for: 5m

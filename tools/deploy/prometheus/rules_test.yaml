@@ -254,6 +254,22 @@ tests:
           may be stored. See status.eventd.dedupWarning for the reason.
 - interval: 1m
   input_series:
+  - {series: 'eventd_channel_held_bytes{job="eventd",instance="a",channel="shop/bad"}', values: 2048x40}
+  - {series: 'eventd_channel_holder{job="eventd",instance="a",channel="shop/bad",holder="the backlog of Subscription mail"}', values: 1x40}
+  - {series: 'eventd_channel_hold_release{job="eventd",instance="a",channel="shop/bad",command="eventctl subscription seek shop/mail --since 7d"}', values: 1x40}
+  - {series: 'eventd_channel_held_bytes{job="eventd",instance="a",channel="shop/brief"}', values: _x25 2048x10}
+  alert_rule_test:
+  - alertname: EventdRetentionHeld
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, channel: shop/bad}
+      exp_annotations:
+        summary: >-
+          shop/bad keeps 2kiB beyond its default retention, for the backlog of
+          Subscription mail. To release that, run: eventctl subscription seek
+          shop/mail --since 7d
+- interval: 1m
+  input_series:
   - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/bad"}', values: 0+60x40}
   - {series: 'eventd_queue_waiting_reason{job="eventd",instance="a",queue="shop/bad",reason="NoConsumers"}', values: 1x40}
   - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/good"}', values: 20x27 900 900 900 900 0x10}

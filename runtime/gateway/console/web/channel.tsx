@@ -62,6 +62,9 @@ function Retention({ of }: { of: Figures }) {
 
 const Summary = ({ item }: { item: Item }) => <>
   {item.figures.dedupWarning && <Notice tone="warn"><p class="sentence">{item.figures.dedupWarning}</p></Notice>}
+  {item.figures.heldBy?.filter((x) => x.pinsLog).map((x) => <Notice tone="warn">
+    <p class="sentence">{x.message} beyond the default retention. To release them, run <code>{x.release}</code></p>
+  </Notice>)}
   <div class="tiles">
     <Tile label="Storage" value={storageOf(item.figures)} note={item.figures.engine === 'memory' && 'until eventd stops'} />
     <Retention of={item.figures} />

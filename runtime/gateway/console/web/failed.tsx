@@ -171,7 +171,7 @@ function Pages({ item, state }: { item: Item; state?: 'waiting' }) {
   const Body = state ? RetryingCard : FailedCard;
   return <KeepFocus><Outcome of={action} /><Await of={loaded}>{(list) => <>
     {list.lacking?.map((x) => <Notice tone="warn">
-      The list was full, so it omits {counted(x.count, 'event')} from offset {x.from}
+      eventd has no record of {counted(x.count, 'event')} from offset {x.from}
       {x.partition !== undefined && ` of partition ${x.partition}`}. To redeliver them, seek there.
     </Notice>)}
     <Body key="list" item={item} action={action} list={list} />

@@ -52,6 +52,8 @@ export interface Figures
   refusedRequests?: Record<string, number>;
   oldestWaiting?: { offset: number; partition?: number; since?: string; reason: string; message: string; holder?: Holder };
   oldestUnrouted?: Figures['oldestWaiting'];
+  /** Why events outlive the default retention. */
+  heldBy?: { message: string; release: string; pinsLog: boolean }[];
   lastLoss?: { at: string; message: string };
   byPartition?: Figures[];
   /** The log from before a move into an engine. */

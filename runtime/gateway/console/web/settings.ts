@@ -115,8 +115,8 @@ export const settingsOf: Partial<Record<string, Setting[]>> = {
     name,
     { label: 'Storage', ...annotation('durability'), isFixed: true, choices: (x) => [
       [annotation('durability').read(x) === 'fsync' ? 'fsync' : '', 'On disk'], ['memory', 'In memory, until eventd stops']] },
-    { label: 'Keep events for', ...annotation('retention-age'), input: { placeholder: '7d' },
-      hint: 'Such as 12h, 30d or forever. Older events are removed, delivered or not.' },
+    { label: 'Keep events for', ...annotation('retention-age'), input: { placeholder: 'default' },
+      hint: 'Such as 12h, 30d or forever. Older events are removed, delivered or not. The default is 7 days, but waits for undelivered events.' },
     { label: 'Size limit', ...annotation('retention-bytes', inBytes), input: { placeholder: 'default' },
       hint: 'In bytes, or such as 10 GiB. On disk, the default is no limit.' },
     { label: 'Event limit', ...annotation('retention-events'), input: { placeholder: 'none' }, hint: 'At a limit, the oldest events are removed.' },

@@ -85,7 +85,7 @@ T with_local_fields(T x) {
   if constexpr (requires { x.keep_from; }) {
     x.keep_from = log_offset{1};
     x.copies = copy_policy::none;
-    x.subscriptions = {"uid"};
+    x.has_subscriptions = true;
     x.is_dedup_window_set = x.may_be_stale = x.is_read_only = true;
     x.has_moved = true;
     x.retrying = filled<retrying_sources>();

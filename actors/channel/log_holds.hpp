@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/base/protocol/erase.hpp"
+#include "actors/channel/hold_search.hpp"
+
+namespace eventd::actors {
+
+/// Makes the default retention wait for the events that are still needed. It
+/// stores what a `hold_search` must know of the channel and the copies that it
+/// makes, and reports who holds how much.
+class log_holds {
+public:
+  log_holds(const channel_host& host, committed_log& log)
+    : host_(host), log_(log) {}
+
+  void start(const channel_place& place);
+
+  /// Call these before the events are proposed.
+  void note_condition();
+  void note_delivery(const event_batch& events);
+
+  bool has_copies() const { return spill_.size() > 0; }
+
+  /// Returns the refusal for a publisher if the log has events beyond its
+  /// retention, and space is short. @pre `log.held().first()`
+  result<void> admit_publish() const;
+
+  /// Finds out how far the default retention may go. `then` runs when the
+  /// failed events below that offset are durable elsewhere.
+  /// @param first a limit of the user removes the events below it
+  /// @param end the default retention would remove those below it
+  void search(log_offset first, log_offset end, hold_search::handler then);
+
+  /// Whether nothing has happened that the last search should have known.
+  bool is_current() const {
+    return search_.is_current() && was_event_store_ == notes_.is_event_store;
+  }
+
+  /// @param kept where the log is going to start
+  /// @param due where it would start without the holders
+  void report(std::vector<log_holder> holders, const trim_plan& kept,
+              const trim_plan& due);
+
+  /// Call it when events have been erased from the log.
+  void forget_erased();
+  void erase_copies(const erase_selection& selection,
+                    promise_of<erase_answer> promise);
+
+  /// Repeats a write that has failed.
+  void store_if_changed();
+
+private:
+  /// On disk, as varints: [flags: 1 an event store, 2 dead letters][plain_from
+  /// + 1, or 0].
+  struct notes {
+    bool is_event_store = false;
+    bool has_dead_letters = false;
+    /// Unless it `has_dead_letters`, none came from here on. An older eventd
+    /// has not watched for them, so the events before it must be searched.
+    std::optional<log_offset> plain_from;
+
+    std::string encode() const;
+    static notes decode(std::string_view row);
+  };
+
+  using store_handler = std::function<void(const result<raft_index>&)>;
+
+  void apply_strict_limits(log_offset first);
+  void store(const store_handler& then = nullptr);
+
+  const channel_host& host_;
+  committed_log& log_;
+  notes notes_;
+  bool has_new_notes_ = false;
+  bool was_event_store_ = false; ///< When the last search began.
+  uint64_t failed_stores_ = 0;
+  size_t open_stores_ = 0;
+  spill_store spill_{host_.stats().spilled_bytes};
+  hold_search search_{host_, log_, spill_};
+};
+
+} // namespace eventd::actors
