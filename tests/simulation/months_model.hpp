@@ -45,6 +45,7 @@ public:
 
   std::string name;
   limits rules;
+  bool has_subscriber = false; ///< Its events may stay longer.
 
   uint64_t end() const { return ids_.size(); }
   const std::string& id_at(uint64_t offset) const { return ids_.at(offset); }

@@ -16,7 +16,9 @@ months_run::months_run(uint64_t seed)
   : cluster(seed, true, seed % 4 == 0 ? 1 : full_nodes) {
   if (wanted_seed())
     cluster.trace = [](const std::string& line) { std::cout << line << '\n'; };
-  cluster.serve = [](size_t, const auto&, const auto&) {};
+  cluster.serve = [this](size_t node, const auto& what, const auto& answer) {
+    subscriber.serve(node, what, answer);
+  };
   for (size_t node = 0; node < cluster.size(); ++node)
     index_folders_.push_back(cluster.node(node).index_folder());
   auto days = [this](int64_t least, int64_t most) {
@@ -28,7 +30,10 @@ months_run::months_run(uint64_t seed)
     {"brief", {.age_ms = brief_ms, .window_ms = days(2, 30)}},
     {"lasting", {.age_ms = days(10, 30), .window_ms = days(1, 9)}},
     {"counted", {days(5, 30), days(1, 14), 5 + cluster.roll(40)}},
+    {"followed", {}},
   };
+  user.channels.back().has_subscriber = true;
+  subscriber.channel = &user.channels.back();
   // With few recent events, a window depends on its filter and on the index.
   if (one_in(2))
     cluster.recent_events = 24;
@@ -50,12 +55,14 @@ void months_run::live() {
     {"small packets", &months_run::small_packets},
   };
   user.begin();
+  subscriber.begin();
   // Each episode happens twice, in any order.
   auto left = episodes;
   left.insert(left.end(), episodes.begin(), episodes.end());
   for (; !left.empty() && cluster.broken().empty(); left.pop_back()) {
     std::swap(left[cluster.roll(left.size())], left.back());
     cluster.tell(std::string{"-- "} + left.back().first);
+    subscriber.is_down = one_in(subscriber.is_down ? 2 : 4);
     publish_some();
     (this->*left.back().second)();
     repeat_some();
@@ -64,10 +71,13 @@ void months_run::live() {
     for (auto visits = cluster.roll(5); visits > 0; --visits)
       visit_limit(channel);
     inspect_all();
+    subscriber.inspect();
   }
   while (cluster.now_ms() < 90 * one_day_ms && cluster.broken().empty())
     quiet_weeks();
   inspect_all();
+  subscriber.inspect();
+  subscriber.repair();
 }
 
 // -- what users do ------------------------------------------------------------

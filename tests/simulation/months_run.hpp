@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "tests/simulation/months_user.hpp"
+#include "tests/simulation/months_subscriber.hpp"
 
 namespace eventd::tests {
 
@@ -19,6 +19,7 @@ public:
 
   full_cluster cluster;
   months_user user{cluster};
+  months_subscriber subscriber{cluster, user};
 
 private:
   template <class T>

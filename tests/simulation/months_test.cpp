@@ -18,6 +18,8 @@ void run_months(seeds which) {
   if (auto wanted = wanted_seed())
     which = {*wanted, 1};
   size_t dropped_beyond_retention = 0;
+  size_t holds = 0;
+  size_t outlived = 0;
   for (auto seed = which.first; seed < which.first + which.n; ++seed) {
     INFO("EVENTD_SEED=" << seed << " plays it again");
     months_run run{seed};
@@ -33,7 +35,10 @@ void run_months(seeds which) {
     // Downtime blunts the upper limits.
     CHECK(counts.leaps_as_downtime * 2 < counts.leaps);
     dropped_beyond_retention += counts.dropped_beyond_retention;
+    holds += counts.holds;
+    outlived += run.subscriber.outlived;
   }
+  CHECK((std::min(holds, outlived) > which.n || wanted_seed()));
   CHECK((dropped_beyond_retention > which.n || wanted_seed()));
 }
 

@@ -114,31 +114,6 @@ void months_user::as_downtime(const std::function<void()>& what) {
 
 // -- requests -----------------------------------------------------------------
 
-/// Repeats a request at any node until it succeeds.
-template <class T>
-T months_user::insist(const std::string& what,
-                      const std::function<void(size_t, then_with<T>)>& ask) {
-  auto answer = std::make_shared<std::optional<T>>();
-  auto next_ms = std::make_shared<int64_t>(0);
-  await(
-    what,
-    [&] {
-      auto node = cluster_.any_node();
-      if (*answer || cluster_.now_ms() < *next_ms || !cluster_.is_alive(node)
-          || node == shunned)
-        return answer->has_value();
-      *next_ms = INT64_MAX;
-      ask(node, [this, answer, next_ms](const result<T>& outcome) {
-        *next_ms = cluster_.now_ms() + 40;
-        if (outcome)
-          *answer = *outcome;
-      });
-      return false;
-    },
-    4);
-  return answer->value_or(T{});
-}
-
 channel_status months_user::status_of(const channel_model& channel) {
   return insist<channel_status>(
     "the status of " + channel.name,
@@ -210,6 +185,10 @@ channel_status months_user::inspect(const channel_model& channel) {
     check_status(channel, status);
     if (!cluster_.broken().empty() || status.earliest == status.end)
       return status;
+    if (status.held.first() && channel.has_subscriber) {
+      ++counts.holds;
+      return status;
+    }
     auto due_ms
       = channel.gone_by_uptime_ms(channel.batch_at(status.earliest.value));
     if (asked_ms < due_ms - removal_timeout_ms)

@@ -26,6 +26,7 @@ public:
     size_t dropped_beyond_retention = 0;
     size_t stored_repeats = 0;
     size_t lookups = 0;
+    size_t holds = 0;
     size_t leaps = 0;
     size_t leaps_as_downtime = 0;
   };
@@ -57,6 +58,11 @@ public:
 
   // -- requests
 
+  /// Repeats a request at any node until it succeeds.
+  template <class T>
+  T insist(const std::string& what,
+           const std::function<void(size_t node, then_with<T>)>& ask);
+  actors::channel_status status_of(const channel_model& channel);
   std::vector<std::string> new_ids(size_t count);
   /// Publishes events behind the back of the model.
   void send(const channel_model& channel, const std::vector<std::string>& ids,
@@ -76,10 +82,6 @@ private:
     raft_index applied;
   };
 
-  template <class T>
-  T insist(const std::string& what,
-           const std::function<void(size_t node, then_with<T>)>& ask);
-  actors::channel_status status_of(const channel_model& channel);
   leadership leadership_of(uint32_t shard) const;
   void check_repeat(const channel_model& channel, const std::string& id,
                     bool is_stored, int64_t sent_uptime_ms);
@@ -94,5 +96,29 @@ private:
   std::set<uint32_t> shards_;              ///< Those with channels.
   std::map<std::string, uint64_t> starts_; ///< As last seen, by channel.
 };
+
+template <class T>
+T months_user::insist(const std::string& what,
+                      const std::function<void(size_t, then_with<T>)>& ask) {
+  auto answer = std::make_shared<std::optional<T>>();
+  auto next_ms = std::make_shared<int64_t>(0);
+  await(
+    what,
+    [&] {
+      auto node = cluster_.any_node();
+      if (*answer || cluster_.now_ms() < *next_ms || !cluster_.is_alive(node)
+          || node == shunned)
+        return answer->has_value();
+      *next_ms = INT64_MAX;
+      ask(node, [this, answer, next_ms](const result<T>& outcome) {
+        *next_ms = cluster_.now_ms() + 40;
+        if (outcome)
+          *answer = *outcome;
+      });
+      return false;
+    },
+    4);
+  return answer->value_or(T{});
+}
 
 } // namespace eventd::tests
