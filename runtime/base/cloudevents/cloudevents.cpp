@@ -4,6 +4,7 @@
 #include "runtime/base/cloudevents/cloudevents.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
@@ -183,6 +184,15 @@ result<uint32_t> read_message(const envelope& in, mode how,
   return uint32_t{1};
 }
 
+/// Whether another eventd has sent this with the `webhook` profile, which calls
+/// its structured events `application/json`.
+bool is_webhook_of_eventd(const envelope& in) {
+  return in.version.empty() && in.content_type == "application/json"
+         && std::ranges::any_of(in.headers, [](const field& x) {
+              return ascii::iequals(x.name, "x-eventd-position");
+            });
+}
+
 result<uint32_t> append(std::string& out, std::span<const field> headers,
                         std::string_view body, const parse_limits& limits,
                         origin from) {
@@ -207,9 +217,17 @@ result<uint32_t> append(std::string& out, std::span<const field> headers,
   if (auto wanted = begin + expected_bytes(*in, *how); wanted > out.capacity())
     out.reserve(std::max(wanted, 2 * out.capacity()));
   auto count = read_message(*in, *how, limits, from, out);
-  if (!count)
-    out.resize(begin);
-  return count;
+  if (count)
+    return count;
+  out.resize(begin);
+  // This comes last, so that other publishes do not pay for it.
+  if (from != origin::publisher || !is_webhook_of_eventd(*in))
+    return count;
+  std::vector<field> relabelled{json_mode_of("{").front()};
+  std::ranges::copy_if(
+    headers, std::back_inserter(relabelled),
+    [](const field& x) { return !ascii::iequals(x.name, "content-type"); });
+  return append(out, relabelled, body, limits, from);
 }
 
 result<event_batch> parse(std::span<const field> headers, std::string_view body,

@@ -11,8 +11,9 @@ import express from 'express';
 import Fastify from 'fastify';
 import { Webhook } from 'standardwebhooks';
 
+import { launch } from '../support/fixture.mjs';
 import { Inbox, has, until } from '../support/inbox.mjs';
-import { channelRef, event } from '../support/scene.mjs';
+import { Scene, channelRef, event } from '../support/scene.mjs';
 import { onSecuredNode } from '../support/secured.mjs';
 
 const it = onSecuredNode('webhooks to partners', ['--transform-runtime', process.execPath]);
@@ -48,6 +49,14 @@ it('a default Fastify takes a signed delivery', async (at) => {
     headers: { 'x-api-key': apiKey, 'content-type': 'application/json', 'webhook-signature': /^v1,/ },
     body: { ...order, timestamp: /^\d{4}-.*Z$/ },
   });
+});
+
+it('another eventd stores the event', async (at) => {
+  const other = new Scene(at.t, await launch(at.t), 'partner');
+  await other.createChannel();
+  await prepare(at);
+  await at.share(all, { subscriber: { uri: `${other.node.url}/partner/c` } });
+  await other.holds('c', [order]);
 });
 
 it('Express verifies it, and gets the same again after any failure', async (at) => {

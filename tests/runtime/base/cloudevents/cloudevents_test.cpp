@@ -228,6 +228,19 @@ TEST_CASE("the JSON of an event is decoded, the body of a binary one is not",
   CHECK(latin1.detail.starts_with("line 2, column 10: the text is not UTF-8"));
 }
 
+TEST_CASE("a webhook of another eventd is a structured event",
+          "[runtime][cloudevents]") {
+  auto send = [](std::string_view body) {
+    return publish(
+      {{"Content-Type", "application/json"}, {"X-Eventd-Position", "1:0"}},
+      body);
+  };
+  auto events = send(json_event());
+  REQUIRE(events);
+  CHECK(events->size() == 1);
+  CHECK(refusal(send(R"({"total": 12})")).field == "specversion");
+}
+
 TEST_CASE("a whole event under another type is refused with the right one",
           "[runtime][cloudevents]") {
   auto told = [](const char* type, std::string_view body) {
