@@ -202,7 +202,10 @@ export interface Stream {
 }
 
 export interface StreamOptions {
-  /** Called if eventd ends the stream for good. The default is `onError`. */
+  /**
+   * Called if eventd ends the stream for good, or a handler of `subscribe`
+   * throws. The default is `onError`.
+   */
   onEnd?(error: EventdError): unknown;
 }
 

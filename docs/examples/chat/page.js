@@ -33,6 +33,9 @@ client.watch('demo/chat', (members) => {
 });
 
 client.subscribe('demo/chat', ({ data }) => {
+  // Anybody may publish here, and an error would end the stream.
+  if (typeof data?.name !== 'string' || typeof data.text !== 'string')
+    return;
   const list = find('#messages');
   list.append(item(`${data.name}: ${data.text}`));
   if (list.children.length > linesMax)

@@ -112,6 +112,14 @@ class Asyncio(node_test.Scene, unittest.IsolatedAsyncioTestCase):
         await events.close()
         self.assertEqual(await soon(reading), "closed")
 
+    async def test_a_follower_resumes_at_the_failed_event(self) -> None:
+        await self.aio.publish("c", numbered(1, 2))
+        with self.assertRaises(KeyError):
+            async with self.aio.follow("c", start="earliest") as first:
+                raise KeyError(await anext(first))
+        async with self.aio.follow("c", recover=first.position) as second:
+            self.assertEqual((await anext(second)).data, 1)
+
     async def test_a_caller_that_gives_up_cancels_the_handler(self) -> None:
         member = self.aio.member("g")
         member.method("m")(self.stubborn)

@@ -147,6 +147,16 @@ class Channels(Scene):
         threading.Timer(0.1, second.close).start()
         self.assertEqual(list(second), [])
 
+    def test_a_follower_resumes_at_the_event_that_has_failed(self):
+        self.client.publish("c", numbered(0, 1, 2))
+        for failed in 0, 1:
+            with self.assertRaises(ZeroDivisionError):
+                with self.client.follow("c", start="earliest") as first:
+                    for event in first:
+                        1 / (event.data - failed)
+            with self.client.follow("c", recover=first.position) as second:
+                self.assertEqual(take(second, 1), [failed])
+
     def test_trimmed_events_are_a_gap(self):
         self.create("Channel", "short", {"retention-events": "1"})
         position = self.client.follow("short").position

@@ -77,6 +77,19 @@ test('only a finished handler gives credit, also after a resume', async (t) => {
   await becomes(() => sent[2], { op: 'credit', sid: sent[1].sid, credit: 1 });
 });
 
+for (const [name, trouble] of [['onEvent', { op: 'event', offset: 1, event: 'bad' }], ['onGap', { op: 'gap', gap: 'trimmed', epoch: '3', from: 2 }]]) {
+  test(`a stream ends if its ${name} throws, and handles no later event`, async (t) => {
+    const { client, sent, say } = setUp(t);
+    const [positions, ends, cause] = [[], [], new Error('the database is down')];
+    const fail = () => Promise.reject(cause);
+    client.subscribe('c', (event, at) => event === 'bad' ? fail() : positions.push(at), { onGap: fail, onEnd: (x) => ends.push(x) });
+    await Promise.all([{ op: 'granted', epoch: '3', from: 0 }, { op: 'event', offset: 0 }, trouble, { op: 'event', offset: 2 }].map(say));
+    assert.deepEqual(positions, ['3:0']);
+    assert.deepEqual(ends.map((x) => [x.type, x.cause]), [['handler-error', cause]]);
+    assert.deepEqual(sent.at(-1), { op: 'unsubscribe', sid: sent[0].sid });
+  });
+}
+
 test('a snapshot that skips revisions is a gap', async (t) => {
   const { client, say } = setUp(t);
   const seen = [];

@@ -7,7 +7,7 @@
 /** @import { Kind } from './stream.js' */
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */
-import { mistake, noGenerator, problem } from './messages.js';
+import { handlerError, mistake, noGenerator, problem } from './messages.js';
 import { omissionsOf } from './omissions.js';
 import { Stream } from './stream.js';
 
@@ -81,9 +81,17 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const parts = [];
   const note = omissionsOf(session, channel);
   let queue = Promise.resolve();
-  /** @type {Session['tell']} */
-  const inTurn = (...call) => queue
-    = queue.then(() => whole.hasEnded ? undefined : session.tell(...call));
+  // A failure ends the stream, or the next position would skip the event.
+  /** @type {(handler: Function, ...values: unknown[]) => Promise<void>} */
+  const inTurn = (handler, ...values) => queue = queue
+    .then(() => whole.hasEnded ? undefined : handler(...values))
+    .catch((cause) => {
+      const error = handlerError(`the stream of ${channel}`, cause);
+      if (whole.hasEnded)
+        return void session.tell(session.report, error);
+      whole.send({ op: 'unsubscribe' });
+      whole.fail(error);
+    });
 
   /** @type {(partition: number | undefined, kind: Partial<Kind>) => Stream} */
   const follow = (partition, kind) => {

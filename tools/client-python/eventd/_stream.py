@@ -42,16 +42,24 @@ class Stream(Generic[T]):
         self._connection: tuple[Node, Link] | None = None
         self._blocks: deque[bytes] = deque()  # Messages of the last piece.
         self._rest = b""
+        self._unfinished: str | None = None  # The position before that item.
 
     async def open(self) -> None:
         """Connects, if it matters when the stream begins."""
 
     async def next(self) -> T | None:
         """Returns None when the stream is closed."""
+        self._unfinished = None
         while (message := await self._read()) is not None:
+            before = self.position
             if (item := await self._take(message)) is not None:
+                self._unfinished = before
                 return item
         return None
+
+    def give_back(self) -> None:
+        """Moves the position before the last item, whose handling failed."""
+        self.position = self._unfinished or self.position
 
     def close(self) -> None:
         self._closed.set()
@@ -186,8 +194,10 @@ class Reader(Generic[T]):
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, error: object, *_: object) -> None:
         self.close()
+        if error:
+            self._stream.give_back()
 
     def close(self) -> None:
         """Ends the iteration, also if another thread waits in it."""

@@ -77,8 +77,10 @@ class _Reader(Generic[T]):
             await self._stream.open()
         return self
 
-    async def __aexit__(self, *_: object) -> None:
+    async def __aexit__(self, error: object, *_: object) -> None:
         await self.close()
+        if error:
+            self._stream.give_back()
 
     async def close(self) -> None:
         """Ends the iteration, also if another task waits in it."""
