@@ -62,6 +62,14 @@ void watch_sockets(rd_kafka_conf_t* conf) {
   });
 }
 
+/// Whether a broker has stopped the client over a sequence number. From version
+/// 4.5 on, Kafka does that at the first write to a topic that was recreated. A
+/// new client starts at 0, so the events that were not stored can go again.
+bool has_lost_sequence(client& via) {
+  return rd_kafka_fatal_error(via.get(), nullptr, 0)
+         == RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER;
+}
+
 /// Fails what the client still has, and waits for the reports.
 void retire(std::unique_ptr<client>& x) {
   if (x && x->get()) {
@@ -162,8 +170,12 @@ result<client*> producer::client_for(log_target& to) {
                                       + the_topic(to.plan.name)};
   to.batch_bytes = batch_bytes;
   auto& x = clients_[batch_bytes];
-  if (x && x->get() && rd_kafka_fatal_error(x->get(), nullptr, 0))
+  if (x && x->get() && rd_kafka_fatal_error(x->get(), nullptr, 0)) {
+    // The open requests of other topics still get their answers.
+    constexpr int answers_ms = 1'000;
+    rd_kafka_flush(x->get(), answers_ms);
     retire(x);
+  }
   if (x && x->get())
     return x.get();
   x = std::make_unique<client>(brokers_, RD_KAFKA_PRODUCER,
@@ -292,7 +304,8 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
       fail(via, x, ec::invalid_event, record->err);
     } else if (record->err) {
       auto is_lost
-        = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
+        = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED
+          || record->err == RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER;
       if (!is_lost) {
         auto broker = rd_kafka_message_broker_id(record);
         to.doubted_broker = broker >= 0
@@ -313,7 +326,9 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
 
 void producer::fail(client& via, slot& x, ec code, rd_kafka_resp_err_t why) {
   auto& report = x.owner->report;
-  report.events[x.index].code = code;
+  // With `ec::not_ready`, the PARTITIONER sends the event again.
+  report.events[x.index].code
+    = code == ec::unreachable && has_lost_sequence(via) ? ec::not_ready : code;
   if (x.owner->has_problem.exchange(true))
     return;
   const auto& topic = x.owner->to->plan.name;
