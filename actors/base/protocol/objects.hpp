@@ -63,7 +63,7 @@ struct object_request {
   bool is_by_administrator = false;
   /// The caller may write ContainerSources here, and so may start programs.
   bool may_run_programs = false;
-  /// Why eventd itself deletes the object: "it has expired". Empty for users.
+  /// Why eventd itself makes the change: "it has expired". Empty for users.
   std::string cause = {};
 
   friend bool operator==(const object_request&, const object_request&)

@@ -4,6 +4,8 @@
 #include "actors/control/controller/event_recorder.hpp"
 
 #include <algorithm>
+#include <array>
+#include <functional>
 
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/core/core.hpp"
@@ -43,6 +45,34 @@ json::object text_of(const resource_kind& kind, const stored_object& about,
           {"source", {{"component", "eventd"}}},
           {"reportingComponent", "eventd"},
           {"reportingInstance", ""}};
+}
+
+/// The reasons of the Events that report lost events. Each has a limit of its
+/// own, so that a flood of one cannot remove the others.
+constexpr auto loss_reasons = std::to_array<std::string_view>(
+  {"EventsDeleted", "EventsLost", "EventsErased", "EventsSkipped",
+   "FailedEventsExpired", "Purged"});
+
+struct kept_event {
+  uint64_t version = 0;
+  std::string key;
+  std::string about; ///< The uid of its object.
+  size_t newer = 0;  ///< How many newer Events that object has.
+};
+
+/// Adds the keys beyond the limit to `gone`. The objects with the most Events
+/// lose their oldest ones first.
+void add_surplus(std::vector<kept_event>& events,
+                 std::vector<std::string>& gone) {
+  if (events.size() <= limits::incidents_max)
+    return;
+  std::ranges::sort(events, std::greater{}, &kept_event::version);
+  std::map<std::string, size_t> counts;
+  for (auto& event : events)
+    event.newer = counts[event.about]++;
+  std::ranges::stable_sort(events, {}, &kept_event::newer);
+  for (auto i = limits::incidents_max; i < events.size(); ++i)
+    gone.push_back(std::move(events[i].key));
 }
 
 } // namespace
@@ -88,22 +118,25 @@ event_recorder::record(const object_table& table, const stored_object& about,
 std::vector<std::string> event_recorder::outdated(const object_table& table,
                                                   int64_t now_ms) {
   std::vector<std::string> gone;
-  std::vector<std::pair<uint64_t, std::string>> left;
+  // One list for each reason of a loss, and the last for all other Events.
+  std::array<std::vector<kept_event>, loss_reasons.size() + 1> left;
   for (const auto& x : table.list({&event_kind, {}, {}})) {
     auto document = parse_document(x->document());
     auto at = document ? parse_rfc3339(string_at(*document, "lastTimestamp"))
                        : std::nullopt;
     // A client's Event may have no time. Only the limit of the count ends it.
-    if (!document || (at && now_ms - *at >= limits::incident_age_max_ms))
+    if (!document || (at && now_ms - *at >= limits::incident_age_max_ms)) {
       gone.push_back(x->key);
-    else
-      left.emplace_back(x->version, x->key);
+      continue;
+    }
+    auto list = std::ranges::find(loss_reasons, string_at(*document, "reason"))
+                - loss_reasons.begin();
+    left.at(static_cast<size_t>(list))
+      .push_back({x->version, x->key,
+                  std::string{string_at(*document, "involvedObject.uid")}});
   }
-  if (left.size() > limits::incidents_max) {
-    std::ranges::sort(left);
-    for (size_t i = 0; i < left.size() - limits::incidents_max; ++i)
-      gone.push_back(left[i].second);
-  }
+  for (auto& events : left)
+    add_surplus(events, gone);
   for (const auto& key : gone)
     recorded_.erase(key);
   std::erase_if(recorded_, [&](const auto& x) {

@@ -15,8 +15,8 @@
 
 namespace eventd::limits {
 
-/// How many Kubernetes Events are kept, and for how long. They only serve
-/// `kubectl describe`, so the oldest ones are simply removed.
+/// How many Kubernetes Events are kept, and for how long. The count holds for
+/// each reason of a loss, and once more for all other Events together.
 inline constexpr size_t incidents_max = 1'000;
 inline constexpr int64_t incident_age_max_ms = 3'600'000;
 

@@ -408,8 +408,10 @@ result<void> reconciler::check_edit(const pending_change& change,
   if (planned.action == edit_action::remove && change.kind->admit_removal)
     EVENTD_TRY(change.kind->admit_removal(change.request.name));
   EVENTD_TRY(workloads_.check(*change.kind, planned, current));
-  return planned.created ? check_quotas(core_, change.key, creating)
-                         : result<void>{};
+  // A quota must not keep eventd from reporting a loss.
+  if (!planned.created || !change.request.cause.empty())
+    return {};
+  return check_quotas(core_, change.key, creating);
 }
 
 /// Checks that a new object may be created, and lets its runner fill it in.

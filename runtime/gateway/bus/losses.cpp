@@ -35,6 +35,7 @@ task<> record_loss(bus& on, actors::object_ptr about, std::string reason,
     {"count", 1}};
   auto request = creation_of(actors::event_kind, about->namespace_name(),
                              boost::json::serialize(event));
+  request.cause = "events were lost";
   if (auto done = co_await on.change_object(request); !done)
     spdlog::warn("cannot record the Event {} about {}: {}", reason,
                  actors::title_of(*about), done.error().detail);

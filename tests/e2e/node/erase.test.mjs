@@ -42,6 +42,16 @@ async function subscribe(at, sink, spec = {}) {
     { spec: { channel: channelRef('c'), subscriber: sink.to, ...spec } }, { start: 'earliest' });
 }
 
+it('a full quota keeps out no report of an erase', async (at) => {
+  await at.createChannel();
+  await at.publish(mixed());
+  const objects = `/api/v1/namespaces/${at.namespace}`;
+  has(await at.http('POST', `${objects}/resourcequotas`, { metadata: { name: 'q' }, spec: { hard: { 'count/events': '1' } } }), { status: 201 });
+  for (const [subject, count] of [['jo', 2], ['al', 3]])
+    has(await erase(at, { subject }), erased(count));
+  has((await at.get(`${objects}/events`)).items.filter((x) => x.reason === 'EventsErased'), { length: 2 });
+});
+
 for (const durability of ['disk', 'memory']) {
   it(`no reader gets an erased event from ${durability}, and the others stay as they were`, async (at) => {
     await at.createChannel('c', durability === 'memory' ? { durability } : {});

@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/core/core.hpp"
 #include "tests/actors/kind/manifests.hpp"
 
 namespace eventd::actors {
@@ -63,6 +64,24 @@ TEST_CASE_METHOD(recorder_fixture, "Events end by age and by number",
     REQUIRE(record("R" + std::to_string(i), limits::incident_age_max_ms) == 1);
   auto gone = recorder.outdated(table, limits::incident_age_max_ms);
   CHECK(gone.size() == 2);
+}
+
+TEST_CASE_METHOD(recorder_fixture, "a flood removes no other report of a loss",
+                 "[controller][event_recorder]") {
+  auto report = [&](const std::string& reason, const std::string& about) {
+    auto key = event_kind.key("prod", std::to_string(version));
+    put(key, {{"reason", reason}, {"involvedObject", {{"uid", about}}}});
+    return key;
+  };
+  report("EventsDeleted", "ledger");
+  report("EventsErased", "people");
+  auto oldest = report("EventsErased", "orders");
+  for (size_t i = 1; i < limits::incidents_max; ++i) {
+    report("EventsErased", "orders");
+    report("EventsSkipped", std::to_string(i));
+    report("DeliveryFailed", std::to_string(i));
+  }
+  CHECK(recorder.outdated(table, 0) == std::vector{oldest});
 }
 
 } // namespace eventd::actors
