@@ -12,9 +12,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { numbered, texts } from '../amqp/amqp_scene.mjs';
+import { startOne } from '../engines/nats_server.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { cancel, publishLater, replace, scheduled, waits } from '../support/later.mjs';
-import { channelRef, event, events } from '../support/scene.mjs';
+import { Scene, channelRef, event, events } from '../support/scene.mjs';
 import { webhook } from '../support/stored_data.mjs';
 import { mac } from '../support/webhook_senders.mjs';
 
@@ -351,6 +352,87 @@ parts.fingerprints = {
     await longWindow.checkDropped(at, count);
     await longWindow.checkWarns(at);
   },
+};
+
+parts.protection = {
+  claim: 'a protected channel stays protected, and keeps its events forever',
+  async fill(at) {
+    await at.createChannel('ledger', { protect: true, 'retention-age': 'forever', 'dedup-window': '36500d' });
+    await at.publish(events(1), 'ledger');
+  },
+  async check(at) {
+    has(await at.object('channels/ledger', 'DELETE'), { status: 403 });
+    await until(() => at.get(at.pathOf('Channel', 'ledger')), { status: { eventd: { retentionAge: 'forever' } } });
+    has(await longWindow.duplicatesIn(at, events(2), 'ledger'), 1);
+  },
+};
+
+const personal = range(3).map((id) => event(id, { subject: `person-${id}` }));
+
+parts.erased = {
+  claim: 'an erased event stays away, even if its sender retries',
+  async fill(at) {
+    await at.createChannel('people', { ...lasting, 'dedup-window': century });
+    await at.publish(personal, 'people');
+    has(await at.http('POST', 'channels/people/erase', { filter: "subject = 'person-1'" }),
+      { body: { complete: true, events: 1 } });
+  },
+  async check(at) {
+    has(await longWindow.duplicatesIn(at, [...personal, event('new')], 'people'), personal.length);
+    await at.holds('people', withIds(0, 2, 'new'));
+  },
+};
+
+parts.branches = {
+  claim: "a Parallel's branch that has changed its place keeps its backlog",
+  async fill(at) {
+    const branches = ['left', 'right'].map((name) => ({ subscriber: { ref: channelRef(name) } }));
+    await at.createChannel('left', lasting);
+    await at.createChannel('right', lasting);
+    await at.create('Parallel', 'p', { spec: { branches } }, lasting);
+    await until(() => at.get(at.pathOf('Parallel', 'p')),
+      { status: { conditions: (all) => all?.some((x) => x.type === 'Ready' && x.status === 'True') } });
+    await post(at, 'subscriptions/p-kn-parallel-1/pause');
+    await at.publish(events(1), 'parallels/p');
+    await reaches(at, 'Subscription', 'p-kn-parallel-0', 1);
+    await at.patch('Parallel', 'p', { spec: { branches: branches.toReversed() } });
+    await until(() => at.get(at.pathOf('Parallel', 'p')), { status: { eventd: { branchNumbers: [1, 0] } } });
+  },
+  async check(at) {
+    await until(() => at.http('POST', 'subscriptions/p-kn-parallel-1/resume'), { status: 200 });
+    await at.holds('right', withIds(0));
+    await at.publish([event('new')], 'parallels/p');
+    for (const channel of ['left', 'right'])
+      await at.holds(channel, withIds(0, 'new'));
+  },
+};
+
+/** Runs `act` with a new NATS server. Its address must not stay in the data. */
+async function withNats(at, act) {
+  const operator = new Scene(at.t, at.node, 'knative-eventing');
+  const { port } = await startOne(at.t);
+  await operator.create('ConfigMap', 'config-nats', { data: { 'eventing-nats': `url: nats://127.0.0.1:${port}` } });
+  await act();
+  await operator.remove('ConfigMap', 'config-nats');
+}
+
+parts.moved = {
+  claim: 'a channel that has moved keeps its sealed log, and stores new events in NATS',
+  async fill(at) {
+    await at.createChannel('moved', { ...lasting, 'dedup-window': century });
+    await at.publish(events(2), 'moved');
+    await withNats(at, async () => {
+      await until(() => at.http('POST', 'channels/moved/move', { to: 'nats' }), { status: 200 });
+      // The answer comes only once the log is sealed.
+      has(await longWindow.duplicatesIn(at, events(1), 'moved'), 1);
+    });
+  },
+  check: (at) => withNats(at, async () => {
+    await until(() => at.http('POST', `/${at.namespace}/moved`, events(3),
+      { 'content-type': 'application/cloudevents-batch+json' }), { status: 202 });
+    for (const [partition, ids] of [['sealed', [0, 1]], [0, [2]]])
+      await until(() => at.http('GET', `channels/moved/events?partition=${partition}`), { body: withIds(...ids) });
+  }),
 };
 
 /** Returns `[name, part]` for each part of a release. A backup has the same parts again. */

@@ -184,7 +184,7 @@ test('a node goes back to the last release', soakOnly, async (t) => {
   await t.test('with compressed events, without any step', soakOnly, (own) => readCompressed(own, folder, newFolder(t)));
   await t.test('with other data, without any step', soakOnly, async (own) => {
     const { parts } = releases.findLast(({ name }) => Number(name.split('.')[1]) <= old.minor);
-    const plain = { parts: parts.filter((name) => !['later', 'fingerprints'].includes(name)) };
+    const plain = { parts: old.minor >= 14 ? parts : parts.filter((name) => !['later', 'fingerprints'].includes(name)) };
     const written = newFolder(t);
     await fill(own, plain, binDir, written);
     for (const file of ['data', 'backup'])

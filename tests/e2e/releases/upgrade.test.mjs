@@ -24,7 +24,7 @@ import { event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
 import { deleteIndex, launchFrom, untilReplicated } from './directory.mjs';
-import { century, channel, checkDropped, checkWhole, duplicatesIn } from './long_window.mjs';
+import { century, checkWhole, duplicatesIn } from './long_window.mjs';
 import { lastRelease, otherBuild } from './releases.mjs';
 import { Traffic, WindowTraffic } from './traffic.mjs';
 
@@ -208,31 +208,24 @@ test('a cluster of the last release is upgraded node by node, and loses nothing'
   has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
 });
 
-test('a protection is refused until the last node is upgraded, and then holds through a rolling restart', soakOnly, async (t) => {
+test('a protection and a long retention hold through a rolling upgrade', soakOnly, async (t) => {
   const { folder, whyNot } = lastRelease();
   if (whyNot)
     return t.skip(whyNot);
   const { nodes } = await startCluster(t, [], (_, flags) => launchLinked(t, flags, folder));
   const through = (node) => new AmqpScene(t, node);
-  const protect = (node) => through(node).patch('Channel', 'c', { metadata: { annotations: { 'eventd.dev/protect': 'true' } } });
-  const restartWith = async (node, programs) => {
-    await stop(node, 'SIGTERM');
-    node.install(programs);
-    await node.start();
+  await through(nodes[0]).createChannel('c', { 'retention-age': century, protect: true });
+  for (const upgraded of nodes) {
+    await stop(upgraded, 'SIGTERM');
+    upgraded.install(binDir);
+    await upgraded.start();
     await Promise.all(nodes.map(settled));
-  };
-  await through(nodes[0]).createChannel('c', { 'retention-age': century });
-  for (const node of nodes) {
-    has(await protect(node), { status: (status) => status >= 400 });
-    await restartWith(node, binDir);
-    // Whichever version leads, an upgraded node lets no omission shorten the retention.
-    await through(node).patch('Channel', 'c', { metadata: { annotations: null } });
-    has((await through(node).object('channels/c')).body.metadata, { annotations: { 'eventd.dev/retention-age': century } });
-  }
-  await until(() => protect(nodes[0]), { status: 200 });
-  for (const node of nodes) {
-    await restartWith(node, binDir);
-    has(await through(node).object('channels/c', 'DELETE'), { status: 403 });
+    // Whichever version leads or takes the request, an omission changes neither.
+    for (const at of nodes.map(through)) {
+      await at.patch('Channel', 'c', { metadata: { annotations: null } });
+      has((await at.object('channels/c')).body.metadata, { annotations: { 'eventd.dev/retention-age': century } });
+      has(await at.object('channels/c', 'DELETE'), { status: 403 });
+    }
   }
 });
 
@@ -248,21 +241,12 @@ test('a dedup window that outlasts retention stays whole in a rolling upgrade', 
   const checkAll = (node) => Promise.all(all.map((own) => checkWhole(own.through(node), own.count)));
   await Promise.all(all.map((own) => own.createObjects(nodes[0])));
 
-  // 0.13 may warn although it knows all events, if it begins to lead just after a trim.
-  const upgraded = new Set();
-  const checkWhileMixed = async (own) => {
-    const at = own.through(nodes[0]);
-    const { shard } = (await at.get(at.pathOf('Channel', channel))).status.eventd;
-    await (upgraded.has(nodeIds[shard]) ? checkWhole : checkDropped)(at, own.count);
-  };
-
   // While node 3 is old, nothing may be stored that keeps node 2 from going back.
   for (const [id, programs] of [[2, binDir], [1, binDir], [2, folder], [2, binDir], [3, binDir]]) {
     t.diagnostic(`node ${id} gets ${programs}, after ${pluck(busy, 'count').join(' + ')} events`);
     await restart(busy, nodes, nodes[nodeIds.indexOf(id)], (node) => node.install(programs));
-    upgraded[programs === binDir ? 'add' : 'delete'](id);
     await underTraffic(busy, nodes, () => sleep(3000)); // Retention runs once a second.
-    await Promise.all(all.map(checkWhileMixed));
+    await checkAll(nodes[0]);
   }
   for (const own of all)
     await untilReplicated(own.through(nodes[0]), own.count);
@@ -302,7 +286,7 @@ test('events that the last release stored after a quiet time and a restart do no
   for (const [name, [settings]] of Object.entries(channels))
     await at.createChannel(name, settings);
   await publishToAll('early');
-  // 0.13 forgets this time when it restarts, so the log time of the next events lags by as much.
+  // If a restart forgets this time, the log time of the next events lags by as much.
   await sleep(25_000);
   // A new channel has the right time, and the shard's clock will continue from it.
   await at.createChannel();
