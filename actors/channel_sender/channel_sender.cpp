@@ -19,8 +19,10 @@
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel_sender/stored_event.hpp"
 #include "actors/objects/registry/channel_target.hpp"
+#include "actors/subscription/held_delivery.hpp"
 #include "actors/subscription/inheritance.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -36,6 +38,18 @@ delivery_outcome refused_by_channel(const failure& why) {
   if (why == ec::loop_detected)
     out.hints.reason = attempt_reason::loop;
   return out;
+}
+
+/// Fails if the channel must refuse any of the events.
+result<event_batch> joined_events_to_store(const delivery_request& joined,
+                                           std::string_view log_key) {
+  auto records = std::make_shared<std::string>();
+  for (const auto& request : split_deliveries(joined)) {
+    auto event = EVENTD_TRY(event_to_store(request, log_key));
+    *records += event.records();
+  }
+  return event_batch::open(std::move(records), /*position=*/0,
+                           static_cast<uint32_t>(joined.event.size()));
 }
 
 class channel_sender final : public caf::event_based_actor {
@@ -152,9 +166,9 @@ private:
       return stopping();
     if (open_.size() + undecided_.size() >= limits::deliveries_max)
       return failure{ec::overloaded, "too many deliveries are in progress"};
-    if (request.event.size() != 1)
-      return failure{ec::internal, "a delivery holds exactly one event"};
-    auto bytes = request.event[0].record().size();
+    if (request.event.empty())
+      return failure{ec::internal, "a delivery has no event"};
+    auto bytes = request.event.records().size();
     auto is_busy = to.attempts > 0;
     auto most = held_.budget().bytes_max();
     if (is_busy
@@ -204,10 +218,8 @@ private:
   void begin(delivery_request& request) {
     auto promise = make_response_promise();
     auto& to = target_of(request.target);
-    if (!to.channel) {
-      promise.delegate(http_, atom::deliver_v, std::move(request));
-      return;
-    }
+    if (!to.channel)
+      return send_elsewhere(request, promise);
     if (!to.channel->may_be_elsewhere || routes_.contains(to.channel->key))
       return begin_here(request, promise, to);
     if (auto ok = admit(request, to); !ok)
@@ -230,18 +242,28 @@ private:
         = wiring_.check ? wiring_.check(own, own + "/any") : result<void>{};
         !ok)
       return answer(delivery.promise, ok.error());
-    delivery.promise.delegate(http_, atom::deliver_v,
-                              std::move(delivery.request));
+    send_elsewhere(delivery.request, delivery.promise);
+  }
+
+  void send_elsewhere(delivery_request& request,
+                      caf::response_promise& promise) {
+    if (request.event.size() > 1)
+      return answer(promise, failure{ec::not_found,
+                                     "only a channel takes events together",
+                                     because{not_our_channel}});
+    promise.delegate(http_, atom::deliver_v, std::move(request));
   }
 
   void begin_here(delivery_request& request, caf::response_promise& promise,
                   target& to) {
     if (auto refusal = refusal_of(request, to))
       return answer(promise, std::move(*refusal));
-    auto event = event_to_store(request, to.channel->key);
+    auto event = request.event.size() == 1
+                   ? event_to_store(request, to.channel->key)
+                   : joined_events_to_store(request, to.channel->key);
     if (!event)
       return answer(promise, refused_by_channel(event.error()));
-    auto bytes = request.event[0].record().size();
+    auto bytes = request.event.records().size();
     ++to.attempts;
     to.bytes += bytes;
     held_.set(held_.bytes() + bytes);

@@ -2329,7 +2329,7 @@ paths:
       description: >-
         A workload finds this URL, with its token, in `K_SINK`. It accepts the modes of
         `publishEvent`, and forwards the sink's status and reply. eventd makes one attempt for each
-        event, and stops a batch at the first failure.
+        event. A Channel or Broker stores a batch atomically; for other sinks, it stops at the first failure.
       security:
         - sinkToken: []
       requestBody:

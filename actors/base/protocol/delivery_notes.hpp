@@ -21,6 +21,15 @@ inline constexpr std::string_view any_answer_note = "eventd-note-any-answer";
 /// In a request: the lineage of this reply already names its cause.
 inline constexpr std::string_view has_cause_note = "eventd-note-has-cause";
 
+/// In a request: a transform must return its result, and not send it on.
+inline constexpr std::string_view hold_note = "eventd-note-hold";
+
+/// In a request with several events: the headers of one event end here.
+inline constexpr std::string_view end_of_event_note = "eventd-note-end";
+
+/// In an outcome: the result was held, and the value says where it must go.
+inline constexpr std::string_view held_note = "eventd-note-held";
+
 /// In an outcome: `body` is the whole of such an answer, and the value is its
 /// content type. If `body` is empty, `reply_error` says why.
 inline constexpr std::string_view plain_answer_note = "eventd-note-answer";

@@ -11,6 +11,7 @@
 #include "actors/base/protocol/workloads.hpp"
 #include "actors/channel/lineage.hpp"
 #include "actors/source/event_text.hpp"
+#include "actors/subscription/held_delivery.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -74,6 +75,10 @@ bool takes_only_events(const resolved_destination& to) {
                 : std::holds_alternative<group_destination>(to);
 }
 
+bool is_held(const delivery_request& request) {
+  return !header_value(request.headers, hold_note).empty();
+}
+
 } // namespace
 
 void transform_relay::deliver(const transform_order& order, delivery_request x,
@@ -98,6 +103,8 @@ void transform_relay::deliver(const transform_order& order, delivery_request x,
       send_on(work, std::move(*made));
     else if (made && !made->reply_error.empty())
       work->then(refused_by_transform(work->order, made->reply_error));
+    else if (made && made->status / 100 == 2 && is_held(work->given))
+      work->then(hold_delivery({}));
     else
       work->then(std::move(made));
   });
@@ -200,8 +207,22 @@ void transform_relay::send_on(const job_ptr& x, delivery_outcome made) {
   if (is_transform(next.to) || x->order.discards_reply
       || std::holds_alternative<channel_destination>(next.to))
     next.leg = delivery_leg::reply;
-  out_.to_sink(std::move(next),
-               [this, x](auto answer) { take_reply(x, std::move(answer)); });
+  send_or_hold(x, std::move(next));
+}
+
+/// A batch gets no replies, so a held event skips the expressions for them.
+void transform_relay::send_or_hold(const job_ptr& x,
+                                   delivery_request next) const {
+  if (!is_held(x->given))
+    return out_.to_sink(std::move(next), [this, x](auto answer) {
+      take_reply(x, std::move(answer));
+    });
+  std::erase_if(next.headers,
+                [](const auto& y) { return y.first == any_answer_note; });
+  if (!is_transform(next.to))
+    return x->then(hold_delivery(std::move(next)));
+  next.headers.emplace_back(hold_note, "1");
+  out_.to_sink(std::move(next), x->then);
 }
 
 void transform_relay::take_reply(const job_ptr& x,

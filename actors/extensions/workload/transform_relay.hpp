@@ -62,6 +62,7 @@ private:
                          const std::string& flaw, handler then) const;
   void inherit(const job& x, delivery_outcome& made);
   void send_on(const job_ptr& x, delivery_outcome made);
+  void send_or_hold(const job_ptr& x, delivery_request next) const;
   void take_reply(const job_ptr& x, result<delivery_outcome> answer) const;
   void change_reply(const job_ptr& x, delivery_outcome answer) const;
 

@@ -135,9 +135,9 @@ export class ServiceScene extends Scene {
   }
 
   /** Sends a request to its host name, which `fetch` cannot do. */
-  async ask(path = '/', name = 's', data) {
+  async ask(path = '/', name = 's', data, headers) {
     const sent = request(this.node.url + path,
-      { method: data ? 'POST' : 'GET', headers: { host: `${name}.${this.namespace}.example.com` } }).end(data);
+      { method: data ? 'POST' : 'GET', headers: { host: `${name}.${this.namespace}.example.com`, ...headers } }).end(data);
     const [answer] = await inTime(once(sent, 'response'), 'the answer of the Service');
     const body = await text(answer);
     return { status: answer.statusCode, body: body.startsWith('{') ? JSON.parse(body) : body };

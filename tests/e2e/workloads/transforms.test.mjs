@@ -116,6 +116,50 @@ it('takes plain JSON at its host', async (at) => {
   has(await at.ask('/', 't-jsonata'), { status: 405 });
 });
 
+const sendBatch = (at, ...data) => at.ask('/', 't-jsonata', JSON.stringify(data.map((x, id) => event(id, { data: x }))),
+  { 'content-type': 'application/cloudevents-batch+json' });
+const numbersOnly = { expression: '($assert($type(data) = "number", "no number"); $)' };
+
+it('stores all of a batch or nothing, also through a second transform', async (at) => {
+  await at.createChannel('out');
+  await at.create('EventTransform', 'u', { spec: { jsonata: numbersOnly, sink: out } });
+  await at.create('EventTransform', 't', { spec: { jsonata: setting('"id": "same"'), sink: to('u') } });
+  has(await sendBatch(at, 1, 'two', 3), { status: 422, body: { detail: /event 2 of 3.*no number; no event was passed on/ } });
+  has(await at.get('channels/out/events'), []);
+  for (const _ of ['sent', 'sent again'])
+    has(await sendBatch(at, 1, 2, 3), { status: 202 });
+  const stored = has(await at.get('channels/out/events'), [{ data: 1 }, { data: 2 }, { data: 3 }]);
+  has(new Set(stored.map((x) => x.eventdtime)).size, 1);
+});
+
+it('stores nothing of a batch if one result is no event, or all are too large', async (at) => {
+  await at.createChannel('out');
+  const expression = 'data = "plain" ? {"a": 1} : $merge([$, {"data": $pad("", data, "x")}])';
+  await at.create('EventTransform', 't', { spec: { jsonata: { expression }, sink: out } });
+  has(await sendBatch(at, 1, 'plain'), { status: 422, body: { detail: /lacks the required attribute/ } });
+  has(await sendBatch(at, ...Array(10).fill(900_000)), { status: 413, body: { detail: /more than 8 MiB/ } });
+  has(await at.get('channels/out/events'), []);
+});
+
+it('evaluates a whole batch before a server gets any of it', async (at) => {
+  const api = await at.endpoint('m');
+  await at.create('EventTransform', 't', { spec: { jsonata: numbersOnly, sink: { uri: api.url } } });
+  has(await sendBatch(at, 1, 'two'), { status: 422 });
+  const answer = sendBatch(at, 3, 4, 5);
+  has(await api.next({}), { text: '3' }).reply(200);
+  has(await api.next({}), { text: '4' }).reply(418);
+  has(await answer, { status: 418, body: { detail: /event 2 of 3.*1 event was passed on/ } });
+});
+
+it('takes a batch without a sink, but no condition', async (at) => {
+  await at.create('EventTransform', 't', { spec: { jsonata: numbersOnly } });
+  has(await sendBatch(at, 1, 2), { status: 202 });
+  has(await sendBatch(at, 1, 'two'), { status: 422, body: { detail: /no event was passed on/ } });
+  for (const type of ['application/json', 'application/cloudevents+json'])
+    has(await at.ask('/', 't-jsonata', JSON.stringify(event(1, { data: 1 })), { 'content-type': type, 'eventd-if-unchanged-from': '1:0' }),
+      { status: 400, body: { detail: /only a Channel or Broker supports conditional/ } });
+});
+
 const tidy = { expression: '{"id": id, "source": "tidy", "type": "tidied", "data": data}' };
 const twoShops = ['/north', '/south'].map((source) => event(1, { source, data: source }));
 
