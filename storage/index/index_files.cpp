@@ -19,6 +19,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::storage {
 
@@ -46,6 +47,12 @@ std::optional<uint32_t> checksum_of_foreign(const std::string& path) {
   auto crc = byte_reader{std::string_view{bytes}.substr(body.size())}
                .fixed<uint32_t>();
   return crc == crc32c(body) ? std::nullopt : std::optional{crc32c(bytes)};
+}
+
+/// All files of the index have numbers with zero bytes near their beginning.
+bool is_foreign_text(const std::string& path) {
+  auto head = beginning_of_file(path);
+  return !head.empty() && !head.contains('\0');
 }
 
 } // namespace
@@ -120,7 +127,7 @@ void index_files::load_runs() {
     auto has_name
       = name == "partial" || name == index_partial_name
         || (path == path_of(shelf, range) && range.first < range.end);
-    if (unreadable || !has_name
+    if (unreadable || !has_name || is_foreign_text(path)
         || (!is_table && !is_run_file(path, bytes, range.size())))
       continue;
     auto is_run = end != settings_.ends.end() && range.first < range.end
@@ -334,6 +341,8 @@ result<void> index_files::write(index_shelf shelf, offset_range range,
                                 const file_maker& make, bool is_synced) {
   EVENTD_TRY(store_secret());
   auto path = path_of(shelf, range);
+  if (is_foreign_text(path))
+    EVENTD_TRY(move_out_of_the_way(path, settings_.warn));
   auto fill
     = [&](const byte_sink& out) { return make(seed_of(shelf, range), out); };
   auto bytes = EVENTD_TRY(store(path, fill, is_synced));

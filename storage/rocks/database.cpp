@@ -18,6 +18,7 @@
 #include "storage/rocks/memtable.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/rocks/options.hpp"
+#include "storage/rocks/own_file_system.hpp"
 #include "storage/rocks/rocksdb_version.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/rocks/wal_segment.hpp"
@@ -146,8 +147,11 @@ void database::impl::start_spares(const options& settings) {
 
 result<std::unique_ptr<database>> database::open(const options& x) {
   auto db_options = database_options(x);
-  auto logs = std::make_shared<wal_file_system>(x.file_system ? x.file_system
-                                                              : real_disk());
+  auto files = hide_foreign_files(x.file_system ? x.file_system : real_disk(),
+                                  x.path, x.read_only, x.warn);
+  if (!files)
+    return files.error();
+  auto logs = std::make_shared<wal_file_system>(*files);
   auto env = rocksdb::NewCompositeEnv(logs);
   db_options.env = env.get();
   std::shared_ptr<table_damage> damage;

@@ -13,6 +13,7 @@
 #include "storage/model/words.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/own_files.hpp"
 #include "storage/rocks/rocksdb_version.hpp"
 #include "storage/rocks/set_aside.hpp"
 
@@ -33,6 +34,8 @@ constexpr const char* erased_file = "/RECLAIMED";
 
 /// A write that is cut short leaves an earlier time, which is safe.
 result<void> store_erasure_time(const std::string& path, int64_t ms) {
+  if (auto moved = move_if_foreign(path + erased_file); !moved)
+    return moved;
   auto s = rocksdb::WriteStringToFile(
     rocksdb::Env::Default(), std::to_string(ms), path + erased_file, true);
   return s.ok() ? result<void>{} : failure_of(s, path + erased_file);

@@ -15,6 +15,7 @@
 #include "storage/model/words.hpp"
 #include "storage/rocks/data_features.hpp"
 #include "storage/rocks/frame_check.hpp"
+#include "storage/rocks/own_files.hpp"
 #include "storage/rocks/synced_mark.hpp"
 
 namespace eventd::storage {
@@ -120,11 +121,14 @@ manifest read_manifest(const std::string& dir) {
   name = name.substr(0, name.find('\n'));
   if (manifest_number(name) == 0 || !env->FileExists(dir + '/' + name).ok()) {
     std::vector<std::string> names;
-    if (!env->GetChildren(dir, &names).ok() || names.empty())
+    if (!env->GetChildren(dir, &names).ok())
+      return out;
+    std::erase_if(names, [&dir](const std::string& x) {
+      return manifest_number(x) == 0 || !looks_like_own_file(dir + '/' + x);
+    });
+    if (names.empty())
       return out;
     name = *std::ranges::max_element(names, {}, manifest_number);
-    if (manifest_number(name) == 0)
-      return out;
     is_sound = false;
   }
   out.path = dir + '/' + name;

@@ -16,6 +16,7 @@
 #include "storage/rocks/failure_of.hpp"
 #include "storage/rocks/frame_check.hpp"
 #include "storage/rocks/manifest.hpp"
+#include "storage/rocks/own_files.hpp"
 #include "storage/rocks/synced_mark.hpp"
 #include "storage/rocks/wal_file_system.hpp"
 
@@ -25,13 +26,11 @@ namespace {
 
 /// Without CURRENT RocksDB would begin anew beside the old files. Making a
 /// database that was cut short leaves no CURRENT either, but none of these.
-result<void> refuse_lost_current(rocksdb::Env& env, const std::string& path) {
-  std::vector<std::string> names;
-  if (env.FileExists(path).IsNotFound())
-    return {};
-  if (auto s = env.GetChildren(path, &names); !s.ok())
-    return failure_of(s, path);
-  for (const auto& name : names)
+result<void> refuse_lost_current(const std::string& path) {
+  auto files = list_directory(path);
+  if (!files)
+    return files.error();
+  for (const auto& name : files->own)
     if (name.ends_with(".sst") || name.ends_with(".log"))
       return failure{ec::corrupt_store,
                      path + "/CURRENT: is missing, though " + name + " exists"};
@@ -147,7 +146,7 @@ result<void> directory_lock::take(const std::string& path) {
 bool has_database_files(const std::string& path) {
   auto& env = *rocksdb::Env::Default();
   return !env.FileExists(path + "/CURRENT").IsNotFound()
-         || !refuse_lost_current(env, path);
+         || !refuse_lost_current(path);
 }
 
 bool tells_of_damage(const failure& why) {
@@ -192,7 +191,7 @@ families_on_disk(const rocksdb::DBOptions& options, const std::string& path,
                  const std::function<void(const std::string&)>& warn) {
   auto& env = *options.env;
   if (env.FileExists(path + "/CURRENT").IsNotFound()) {
-    if (auto ok = refuse_lost_current(env, path); !ok)
+    if (auto ok = refuse_lost_current(path); !ok)
       return ok.error();
     return stored_families{};
   }

@@ -23,6 +23,7 @@
 #include "storage/rocks/frame_check.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/rocks/options.hpp"
+#include "storage/rocks/own_files.hpp"
 #include "storage/rocks/wal_frame.hpp"
 
 namespace eventd::storage {
@@ -34,7 +35,7 @@ void keep_newer(remains::rows& all, const table_row& x) {
     known = {x.sequence, std::string{x.value}};
 }
 
-std::set<uint64_t> numbers_of_files(const std::vector<std::string>& names,
+std::set<uint64_t> numbers_of_files(const std::set<std::string>& names,
                                     std::string_view ending) {
   std::set<uint64_t> out;
   for (std::string_view x : names)
@@ -107,9 +108,7 @@ private:
 
 result<remains> remains::open(std::string dir,
                               std::function<bool()> interrupted) {
-  std::vector<std::string> names;
-  if (auto s = rocksdb::Env::Default()->GetChildren(dir, &names); !s.ok())
-    return failure_of(s, dir);
+  auto names = EVENTD_TRY(list_directory(dir)).own;
   auto known = read_manifest(dir);
   remains x;
   x.dir_ = std::move(dir);

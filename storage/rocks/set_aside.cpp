@@ -4,12 +4,13 @@
 #include "storage/rocks/set_aside.hpp"
 
 #include <filesystem>
-#include <vector>
 
 #include <rocksdb/env.h>
 
+#include "storage/model/try.hpp"
 #include "storage/rocks/failure_of.hpp"
 #include "storage/rocks/on_disk.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::storage {
 
@@ -18,8 +19,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* mark_name = "DAMAGED";
-constexpr const char* lock_name = "LOCK";
-constexpr const char* archive_name = "archive";
 constexpr const char* reason_name = "REASON";
 constexpr const char* folder_name = "damaged-1";
 /// The folder while it is being filled.
@@ -54,31 +53,13 @@ result<void> write_text(const std::string& path, const std::string& name,
   return sync_directory(path);
 }
 
-/// RocksDB's own: its files, and the folder of its old logs. A folder that a
-/// file system or somebody else put there (lost+found, a mount) stays.
-bool is_of_database(const fs::directory_entry& x) {
-  auto name = x.path().filename().string();
-  std::error_code code;
-  if (!x.is_regular_file(code))
-    return name == archive_name && x.is_directory(code);
-  return name != lock_name && name != mark_name;
-}
-
-/// Under the directory's lock.
+/// Under the directory's lock. Foreign files stay.
 result<void> move_files(const fs::path& from, const fs::path& partial) {
   std::error_code code;
-  std::vector<fs::path> files;
-  for (fs::directory_iterator x{from, code}; !code && x != fs::end(x);
-       x.increment(code))
-    if (is_of_database(*x))
-      files.push_back(x->path());
-  for (const auto& file : files) {
-    if (code)
-      break;
-    fs::rename(file, partial / file.filename(), code);
-  }
-  if (code)
-    return failed(from.string(), code);
+  auto files = EVENTD_TRY(list_directory(from.string()));
+  for (const auto& name : files.own)
+    if (fs::rename(from / name, partial / name, code); code)
+      return failed((from / name).string(), code);
   if (auto done = sync_directory(partial.string()); !done)
     return done;
   // What is left to be done is known by the partial folder from here on, and
@@ -154,10 +135,8 @@ result<std::string> set_aside(const std::string& path, const std::string& why) {
 }
 
 result<void> remove_set_aside(const std::string& path) {
+  EVENTD_TRY(remove_own_folder(path + '/' + folder_name, {reason_name}));
   std::error_code code;
-  fs::remove_all(fs::path{path} / folder_name, code);
-  if (code)
-    return failed(path + '/' + folder_name, code);
   for (fs::directory_iterator x{path, code}; !code && x != fs::end(x);
        x.increment(code))
     if (x->path().filename().string().starts_with(before_salvage_prefix))

@@ -220,9 +220,14 @@ bool wal_spares::has_room(uint64_t more_bytes) {
   return false;
 }
 
+/// Skips the names that foreign files have.
 std::string wal_spares::new_path() {
-  std::lock_guard guard{mutex_};
-  return wiring_.folder + '/' + spare_prefix + std::to_string(++next_number_);
+  std::string path;
+  while (path.empty() || files_->FileExists(path, {}, nullptr).ok()) {
+    std::lock_guard guard{mutex_};
+    path = wiring_.folder + '/' + spare_prefix + std::to_string(++next_number_);
+  }
+  return path;
 }
 
 /// Removes the file instead if making it has failed, if it was a log that is

@@ -8,6 +8,7 @@
 
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::storage {
 
@@ -44,6 +45,8 @@ scrub_mark load_scrub_mark(const std::string& data_dir,
 
 void store_scrub_mark(const std::string& data_dir,
                       const std::string& database_id, const scrub_mark& mark) {
+  if (!move_if_foreign(data_dir + scrub_file))
+    return;
   std::ofstream file{data_dir + scrub_file, std::ios::in};
   if (!file)
     file.open(data_dir + scrub_file);

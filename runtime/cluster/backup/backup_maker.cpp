@@ -28,6 +28,7 @@
 #include "storage/model/try.hpp"
 #include "storage/rocks/erasure.hpp"
 #include "storage/rocks/frame_check.hpp"
+#include "storage/rocks/own_files.hpp"
 #include "storage/rocks/table_rows.hpp"
 #include "storage/state/lone_shard.hpp"
 
@@ -279,7 +280,8 @@ result<void> backup_maker::save_keys() {
   for (fs::directory_iterator x{from, why}; !why && x != fs::end(x);
        x.increment(why)) {
     auto name = "access/" + x->path().filename().string();
-    if (name.ends_with(".new") || !x->is_regular_file(why))
+    if (name.ends_with(".new") || name.ends_with(".eventd-partial")
+        || !x->is_regular_file(why))
       continue;
     if (fs::copy_file(x->path(), folder_ / name, why))
       files_.emplace_back(name, fs::file_size(folder_ / name, why));
@@ -364,10 +366,10 @@ void backup_maker::clean_up() {
   file_ = {};
   files_.clear();
   damage_.clear();
-  std::error_code why;
-  std::filesystem::remove_all(folder_, why);
-  if (why)
-    spdlog::warn("cannot remove {}: {}", folder_.string(), why.message());
+  if (auto done = storage::remove_own_folder(folder_.string(),
+                                             {"access", earlier_cursors_name});
+      !done)
+    spdlog::warn("backup: {}", done.error().detail);
 }
 
 } // namespace eventd::runtime

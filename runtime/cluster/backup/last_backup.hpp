@@ -11,6 +11,7 @@
 #include "runtime/base/config/directories.hpp"
 #include "runtime/cluster/backup/open_file.hpp"
 #include "storage/model/words.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::runtime {
 
@@ -33,7 +34,9 @@ public:
     time_s_ = now_s;
     // It overwrites the old digits, so a crash leaves one of the two times.
     synced_file out;
-    auto done = out.open(path_, O_WRONLY | O_CREAT);
+    auto done = storage::move_if_foreign(path_);
+    if (done)
+      done = out.open(path_, O_WRONLY | O_CREAT);
     if (done)
       done = out.write(std::to_string(now_s));
     return done ? out.sync() : done;

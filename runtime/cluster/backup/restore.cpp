@@ -21,6 +21,7 @@
 #include "runtime/cluster/backup/open_file.hpp"
 #include "runtime/cluster/backup/renewal.hpp"
 #include "storage/model/try.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::runtime {
 
@@ -45,8 +46,10 @@ names_in_folder(const std::filesystem::path& folder) {
 /// Writes the files of a backup into a folder, and syncs each.
 class unpacker {
 public:
-  explicit unpacker(std::filesystem::path folder)
-    : folder_(std::move(folder)) {}
+  /// @param made gets the path of each file
+  unpacker(std::filesystem::path folder,
+           std::vector<std::filesystem::path>& made)
+    : folder_(std::move(folder)), made_(made) {}
 
   result<void> take(backup_frame kind, std::string_view payload) {
     if (kind == backup_frame::about)
@@ -65,7 +68,9 @@ public:
     if (auto why = make_directories(path.parent_path(),
                                     std::filesystem::perms::owner_all))
       return file_error(path, why);
-    return out_.open(path.string(), O_WRONLY | O_CREAT | O_EXCL);
+    EVENTD_TRY(out_.open(path.string(), O_WRONLY | O_CREAT | O_EXCL));
+    made_.push_back(std::move(path));
+    return {};
   }
 
 private:
@@ -85,12 +90,14 @@ private:
   }
 
   std::filesystem::path folder_;
+  std::vector<std::filesystem::path>& made_;
   synced_file out_;
 };
 
 result<void> unpack_backup(synced_file& in, const std::filesystem::path& folder,
+                           std::vector<std::filesystem::path>& made,
                            const std::function<bool()>& interrupted) {
-  unpacker files{folder};
+  unpacker files{folder, made};
   backup_reader reader{[&](backup_frame kind, std::string_view payload) {
     return files.take(kind, payload);
   }};
@@ -133,6 +140,10 @@ result<void> move_up(const std::filesystem::path& folder,
   auto parent = folder.parent_path();
   std::error_code why;
   for (const auto& name : names) {
+    if (std::filesystem::exists(parent / name, why))
+      return failure{ec::already_exists,
+                     (parent / name).string()
+                       + " has appeared, and a restore overwrites nothing"};
     if (name == "access")
       why = sync_directory(folder / name);
     if (!why)
@@ -164,6 +175,11 @@ result<void> claim_directory(const std::string& data_dir, synced_file& lock) {
   return {};
 }
 
+result<void> remove_restore_folder(const std::filesystem::path& folder) {
+  return storage::remove_own_folder(folder.string(),
+                                    {"access", earlier_cursors_name});
+}
+
 } // namespace
 
 result<void> restore(const std::string& file, const std::string& data_dir,
@@ -183,14 +199,13 @@ result<void> restore(const std::string& file, const std::string& data_dir,
   synced_file lock;
   EVENTD_TRY(claim_directory(data_dir, lock));
   auto folder = std::filesystem::path{data_dir} / restore_folder;
-  std::filesystem::remove_all(folder, why); // Of a restore that was killed.
-  if (!why)
-    why = make_directories(folder, std::filesystem::perms::owner_all);
-  auto done
-    = why ? file_error(folder, why) : unpack_backup(in, folder, interrupted);
+  EVENTD_TRY(remove_restore_folder(folder)); // Of a restore that was killed.
+  why = make_directories(folder, std::filesystem::perms::owner_all);
+  std::vector<std::filesystem::path> made;
+  auto done = why ? file_error(folder, why)
+                  : unpack_backup(in, folder, made, interrupted);
   if (done)
     done = renew_unpacked(folder);
-  std::vector<std::filesystem::path> made;
   if (done)
     done = move_up(folder, made);
   if (done) {
@@ -199,12 +214,11 @@ result<void> restore(const std::string& file, const std::string& data_dir,
     return done;
   }
   // If something cannot be removed, the folder stays, and no node starts.
-  made.push_back(folder);
   why.clear();
   for (const auto& x : made)
     if (!why)
       std::filesystem::remove_all(x, why);
-  if (is_new)
+  if (!why && remove_restore_folder(folder) && is_new)
     std::filesystem::remove(data_dir, why);
   return done;
 }

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <random>
+#include <tuple>
 #include <utility>
 
 #include <spdlog/spdlog.h>
@@ -17,6 +18,7 @@
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/rocks/on_disk.hpp"
+#include "storage/rocks/own_files.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/rocks/table_rows.hpp"
 #include "storage/state/identity.hpp"
@@ -122,30 +124,34 @@ result<void> build_salvaged(const std::string& dir, const fs::path& draft,
   return done ? db->flush() : done;
 }
 
-/// The lock, and whatever else the directory holds, stays.
-std::error_code move_database_files(const fs::path& from, const fs::path& to) {
-  std::error_code why;
-  std::vector<std::string> names;
-  for (fs::directory_iterator x{from, why}; !why && x != fs::end(x);
-       x.increment(why)) {
-    auto name = x->path().filename().string();
-    auto kind = name.substr(0, name.find_first_of("-."));
-    if (kind == "CURRENT" || kind == "MANIFEST" || kind == "OPTIONS"
-        || kind == "IDENTITY" || kind == "SYNCED" || kind == "LOG"
-        || (parse_number(kind)
-            && (name == kind + ".sst" || name == kind + ".log")))
-      names.push_back(std::move(name));
-  }
-  for (const auto& name : names)
-    if (!why)
-      fs::rename(from / name, to / name, why);
-  if (!why)
-    why = sync_directory(to);
-  return why ? why : sync_directory(from);
+void warn_in_salvage(const std::string& text) {
+  spdlog::warn("salvage: {}", text);
 }
 
-std::error_code keep_damaged_files(const fs::path& dir, const fs::path& old) {
-  auto why = move_database_files(dir, old);
+/// The lock, and whatever else the directory holds, stays.
+result<void> move_database_files(const fs::path& from, storage::folder_use use,
+                                 const fs::path& to) {
+  auto files = EVENTD_TRY(storage::list_directory(from.string(), use));
+  std::error_code why;
+  for (const auto& name : files.own) {
+    auto kind = name.substr(0, name.find_first_of("-."));
+    if (kind != "CURRENT" && kind != "MANIFEST" && kind != "OPTIONS"
+        && kind != "IDENTITY" && kind != "SYNCED" && kind != "LOG"
+        && !parse_number(kind))
+      continue;
+    EVENTD_TRY(storage::move_out_of_the_way(to / name, warn_in_salvage));
+    if (fs::rename(from / name, to / name, why); why)
+      return file_error(from / name, why);
+  }
+  why = sync_directory(to);
+  if (!why)
+    why = sync_directory(from);
+  return why ? file_error(from, why) : result<void>{};
+}
+
+result<void> keep_damaged_files(const fs::path& dir, const fs::path& old) {
+  EVENTD_TRY(move_database_files(dir, storage::folder_use::shared, old));
+  std::error_code why;
   fs::path kept;
   for (int n = 1; !why && (kept.empty() || fs::exists(kept, why)); ++n)
     kept = dir / (storage::before_salvage_prefix + std::to_string(n));
@@ -154,11 +160,19 @@ std::error_code keep_damaged_files(const fs::path& dir, const fs::path& old) {
   if (!why)
     why = sync_directory(dir);
   if (why)
-    return why;
+    return file_error(dir, why);
   spdlog::warn("salvage: the damaged files are kept in {}; remove it when you "
                "no longer need them, because its space stays in use",
                kept.string());
-  return sync_directory(old.parent_path());
+  why = sync_directory(old.parent_path());
+  return why ? file_error(dir, why) : result<void>{};
+}
+
+result<void> remove_salvage_draft(const fs::path& draft) {
+  std::error_code ignored; // If it stays, the next call says so.
+  if (fs::is_directory(draft / salvage_old, ignored))
+    fs::remove(draft / salvage_old, ignored); // Only if it is empty.
+  return storage::remove_own_folder(draft.string(), {});
 }
 
 /// Can be repeated after a crash at any point.
@@ -166,18 +180,16 @@ result<void> exchange_salvaged(const fs::path& dir) {
   auto ready = dir / salvage_result;
   auto why = sync_directory(dir);
   if (!why && fs::exists(ready / salvage_old, why))
-    why = keep_damaged_files(dir, ready / salvage_old);
-  if (!why)
-    why = move_database_files(ready, dir);
+    EVENTD_TRY(keep_damaged_files(dir, ready / salvage_old));
   if (why)
     return file_error(dir, why);
+  EVENTD_TRY(move_database_files(ready, storage::folder_use::temporary, dir));
   spdlog::warn(
     "salvage: done. The newest events and changes may be lost, so every "
     "channel has a new epoch. Deleted objects and permissions may be back: "
     "check the ServiceAccounts, roles, bindings and Secrets");
-  fs::remove_all(ready, why);
-  if (!why)
-    why = sync_directory(dir);
+  EVENTD_TRY(storage::remove_own_folder(ready.string(), {}));
+  why = sync_directory(dir);
   return why ? file_error(ready, why) : result<void>{};
 }
 
@@ -186,10 +198,7 @@ result<void> salvage_locked(const fs::path& dir,
   if (!refuse_partial_salvage(dir))
     return exchange_salvaged(dir);
   auto draft = dir / salvage_draft;
-  std::error_code why;
-  fs::remove_all(draft, why); // Of a salvage that was killed.
-  if (why)
-    return file_error(draft, why);
+  EVENTD_TRY(remove_salvage_draft(draft)); // Of a salvage that was killed.
   spdlog::info("salvage: checking all files in {}", dir.string());
   auto done = check_all_files(dir, interrupted);
   if (done)
@@ -200,10 +209,11 @@ result<void> salvage_locked(const fs::path& dir,
   spdlog::warn("salvage: {}", done.error().detail);
   done = build_salvaged(dir, draft, interrupted);
   if (!done) {
-    fs::remove_all(draft, why); // The next salvage tries again.
+    std::ignore = remove_salvage_draft(draft); // The next salvage tries again.
     return failure{done.error().code,
                    done.error().detail + "; nothing has changed"};
   }
+  std::error_code why;
   fs::rename(draft, dir / salvage_result, why);
   return why ? file_error(draft, why) : exchange_salvaged(dir);
 }

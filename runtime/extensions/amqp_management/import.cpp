@@ -12,6 +12,7 @@
 #include "runtime/extensions/amqp_management/backend.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
 #include "storage/model/try.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::runtime::management {
 
@@ -491,8 +492,10 @@ task<result<void>> import_file(backend& to, const definitions& given,
   if (!is_same && report->has_all_users
       && (given.is_seed || given.lists.at("users").size() > 2))
     if (auto digest = co_await digest_of_logins(to, given, {}))
-      co_await to.bus().compute(off_this_thread,
-                                [&] { std::ofstream{path} << *digest; });
+      co_await to.bus().compute(off_this_thread, [&] {
+        if (storage::move_if_foreign(path))
+          std::ofstream{path} << *digest;
+      });
   if (!given.is_seed)
     co_await warn_of_others(to, given);
   co_return co_await await_users(to);

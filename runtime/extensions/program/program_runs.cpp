@@ -21,6 +21,7 @@
 #include "runtime/extensions/program/program_watch.hpp"
 #include "runtime/gateway/access/token_file.hpp"
 #include "storage/model/try.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -45,20 +46,35 @@ std::string instances_directory(const std::string& data_dir) {
   return data_dir.empty() ? "" : (real / "instances").string();
 }
 
+constexpr size_t node_name_digits = 12;
+
+/// Such a name is "eventd-NODE-PID.START-N". NODE depends on the path of the
+/// data directory, which may have been moved.
+bool is_instance_name(std::string_view name) {
+  auto has_only = [](std::string_view text, std::string_view letters) {
+    return !text.empty() && text.find_first_not_of(letters) == text.npos;
+  };
+  if (take_word(name, '-') != "eventd")
+    return false;
+  auto node = take_word(name, '-');
+  return node.size() == node_name_digits && has_only(node, "0123456789abcdef")
+         && has_only(name, "0123456789.-");
+}
+
 /// A user's data directory may have had a folder of this name before.
 void remove_instances(const std::string& directory) {
   namespace fs = std::filesystem;
   std::error_code problem;
   for (fs::directory_iterator entry{directory, problem};
        !problem && entry != fs::end(entry); entry.increment(problem))
-    if (entry->path().filename().string().starts_with("eventd-"))
+    if (is_instance_name(entry->path().filename().string()))
       remove_private_files(entry->path());
-  fs::remove(directory, problem); // Only if it is empty.
+  if (fs::is_directory(fs::symlink_status(directory, problem)))
+    fs::remove(directory, problem); // Only if it is empty.
 }
 
 std::string node_name_of(const std::string& directory) {
-  constexpr size_t digits = 12;
-  return "eventd-" + access::digest_of(directory).substr(0, digits);
+  return "eventd-" + access::digest_of(directory).substr(0, node_name_digits);
 }
 
 wakeup::clock::time_point moment_after(int64_t ms) {

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include <spdlog/logger.h>
 #include <spdlog/sinks/rotating_file_sink.h>
@@ -16,6 +17,7 @@
 #include "runtime/base/cloudevents/json_writer.hpp"
 #include "runtime/base/config/directories.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::runtime::access {
 
@@ -29,10 +31,39 @@ constexpr uint64_t refusal_lines_per_s = 100;
 constexpr double refusal_burst_s = 50;
 constexpr std::chrono::seconds audit_stall{3};
 
+using audit_sink = spdlog::sinks::rotating_file_sink_mt;
+
+/// Returns the foreign files that the rotation of `path` would delete in the
+/// end. A link, as to /dev/stdout, is the operator's choice.
+std::vector<std::string> foreign_audit_files(const std::string& path) {
+  constexpr std::string_view line_start = R"({"time":")";
+  std::vector<std::string> found;
+  for (size_t i = 0; i <= older_audit_files; ++i) {
+    auto file = audit_sink::calc_filename(path, i);
+    auto head = storage::beginning_of_file(file).substr(0, line_start.size());
+    std::error_code ignored;
+    if (!line_start.starts_with(head) && head[0] != '\0'
+        && !std::filesystem::is_symlink(file, ignored))
+      found.push_back(std::move(file));
+  }
+  return found;
+}
+
+/// Runs before each rotation.
+void rescue_foreign_audit_files(const std::string& path) {
+  auto warn = [](const std::string& text) { spdlog::warn("{}", text); };
+  for (const auto& file : foreign_audit_files(path))
+    if (auto moved = storage::move_out_of_the_way(file, warn); !moved)
+      warn(moved.error().detail);
+}
+
 std::shared_ptr<spdlog::logger> open_audit_file(const std::string& path) {
+  spdlog::file_event_handlers handlers;
+  handlers.after_close = rescue_foreign_audit_files;
   auto made = std::make_shared<spdlog::logger>(
-    "audit", std::make_shared<spdlog::sinks::rotating_file_sink_mt>(
-               path, audit_file_bytes, older_audit_files));
+    "audit",
+    std::make_shared<audit_sink>(path, audit_file_bytes, older_audit_files,
+                                 /*rotate_on_open=*/false, handlers));
   made->set_pattern("%v");
   made->flush_on(spdlog::level::info);
   return made;
@@ -121,6 +152,12 @@ result<void> audit_log::open(const std::string& folder) {
     return failure{ec::invalid_config,
                    "the audit log (--audit-dir): cannot create " + folder + ": "
                      + why.message()};
+  for (const auto* name : {"/changes.log", "/refusals.log"})
+    if (auto foreign = foreign_audit_files(folder + name); !foreign.empty())
+      return failure{ec::invalid_config,
+                     "the audit log (--audit-dir): " + foreign[0]
+                       + " is not eventd's, and eventd needs that name; move "
+                         "it elsewhere, or choose another --audit-dir"};
   try {
     changes_ = open_audit_file(folder + "/changes.log");
     refusals_ = open_audit_file(folder + "/refusals.log");

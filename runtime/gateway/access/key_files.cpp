@@ -60,7 +60,7 @@ failure bad_file(const std::string& path, const std::string& why) {
 /// Replaces a file atomically: readers, and the next start after a crash, see
 /// the old text or all of the new one.
 result<void> write_private(const std::string& path, std::string_view text) {
-  auto draft = path + ".new";
+  auto draft = path + ".eventd-partial";
   auto file
     = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   auto ok = file >= 0

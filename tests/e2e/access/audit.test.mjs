@@ -55,12 +55,13 @@ test('changes and refusals are logged apart, and events and reads are not', asyn
 test('a full file is set aside, and four older ones are kept', async (t) => {
   const dir = newFolder(t);
   const names = ['', '.1', '.2', '.3', '.4'].map((x) => `refusals${x}.log`);
-  const files = names.map((x) => replaceFile(join(dir, x), x));
+  const lines = names.map((x) => JSON.stringify({ time: x }));
+  const files = names.map((x, i) => replaceFile(join(dir, x), lines[i]));
   truncateSync(files[0], 16 << 20);
   await (await startSecured(t, ['--audit-dir', dir])).as().whoami();
   const size = (file) => statSync(file, { throwIfNoEntry: false })?.size;
   await until(() => files.slice(0, 2).map(size), [(n) => n < 1000, (n) => n >= 16 << 20]);
-  has(files.slice(2).map(textOf), names.slice(1, 4));
+  has(files.slice(2).map(textOf), lines.slice(1, 4));
   has(readdirSync(dir).filter((x) => x !== 'changes.log').sort(), names.sort());
 });
 

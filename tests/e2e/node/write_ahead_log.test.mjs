@@ -3,14 +3,13 @@
 
 // The write-ahead log in prepared files. tests/storage/rocks tears and damages it.
 
-import { mkdirSync, readdirSync, statSync, statfsSync } from 'node:fs';
+import { readdirSync, statSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { startEventd } from '../../../tools/bench/launcher.mjs';
 import { eventctl } from '../support/client_tools.mjs';
-import { binDir, inTime, launch } from '../support/fixture.mjs';
+import { inTime, launch } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { Scene, event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
@@ -74,19 +73,4 @@ test('a stop leaves no frames, which older versions would refuse', needsRoom, as
   has(sizes(node, /\.log$|^SPARE/), [0]);
   await node.start();
   has(await ids(node), sent);
-});
-
-test('a problem with spares is logged once, and events are still stored', async (t) => {
-  let log = '';
-  const at = new Scene(t, await startEventd(t, binDir, ['--shards', '2'], { onLog: (text) => { log += text; } }));
-  await at.createChannel();
-  await stop(at.node, 'SIGTERM');
-  // A start removes old spares, but it cannot remove a folder.
-  for (const name of ['SPARE-7', 'SPARE-8'])
-    mkdirSync(join(at.node.dir, name));
-  await at.node.start();
-  await at.publish([event('a')]);
-  has(await ids(at.node), ['a']);
-  await until(() => log.match(/ready at/g).length === 2);
-  has(log.match(/a spare file for the write-ahead log cannot be used/g).length, 1);
 });

@@ -138,8 +138,9 @@ TEST_CASE_METHOD(index_folder, "a start deletes only files that eventd wrote",
   REQUIRE(files->write(indexed, run_of(0, 10)));
   REQUIRE(files->write(channel_id{8}, run_of(0, 10)));
   std::filesystem::resize_file(dir / "index/8-0-10", 30); // A power failure.
-  std::vector<std::string> names{"notes.txt", "partial", "7-20-30",
-                                 "2024-10-15", "SECRET"};
+  std::vector<std::string> names{"notes.txt", "partial",
+                                 "7-20-30",   "2024-10-15",
+                                 "SECRET",    "2024-10-15.subjects"};
   for (const auto& name : names)
     std::ofstream{dir / "index/" + name} << "mine";
   std::ofstream{dir / "index/2024-11-30"} << "";

@@ -237,11 +237,12 @@ TEST_CASE_METHOD(
   "[storage][erasure]") {
   for (const auto* name : {"/damaged-1", "/before-salvage-2"}) {
     std::filesystem::create_directory(path + name);
-    std::ofstream{path + name + "/1.sst"} << "PRIVATE";
+    std::ofstream{path + name + "/000001.sst"} << '\0' << "PRIVATE";
   }
   CHECK(last_erasure_ms(path, 100) == 100);
   CHECK(erasure::complete(db, 200).error() == ec::conflict);
-  CHECK(files_with("PRIVATE") == std::set{path + "/before-salvage-2/1.sst"});
+  CHECK(files_with("PRIVATE")
+        == std::set{path + "/before-salvage-2/000001.sst"});
   CHECK(last_erasure_ms(path, 300) == 100);
   std::filesystem::remove_all(path + "/before-salvage-2");
   REQUIRE(erasure::complete(db, 200));

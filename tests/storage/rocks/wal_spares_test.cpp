@@ -9,6 +9,7 @@
 #include <future>
 
 #include <catch2/catch_test_macros.hpp>
+#include <rocksdb/file_system.h>
 
 #include "storage/rocks/wal_segment.hpp"
 #include "tests/fixtures/damage.hpp"
@@ -19,6 +20,18 @@ using namespace eventd::storage;
 namespace fs = std::filesystem;
 
 namespace {
+
+/// Overlooks links, so that a test can lead the next spare to a device.
+struct disk_without_links : rocksdb::FileSystemWrapper {
+  using FileSystemWrapper::FileSystemWrapper;
+  const char* Name() const override { return "disk_without_links"; }
+  rocksdb::IOStatus FileExists(const std::string& path,
+                               const rocksdb::IOOptions& options,
+                               rocksdb::IODebugContext* debug) override {
+    return fs::is_symlink(path) ? rocksdb::IOStatus::NotFound()
+                                : target()->FileExists(path, options, debug);
+  }
+};
 
 struct spares_fixture {
   static constexpr uint64_t size = uint64_t{4} << 20;
@@ -45,7 +58,7 @@ struct spares_fixture {
   std::atomic<uint64_t> free = wal_spares::free_bytes_min;
   std::promise<void> switched;
   std::promise<rocksdb::Status> warned;
-  wal_spares spares{real_disk()};
+  wal_spares spares{std::make_shared<disk_without_links>(real_disk())};
 };
 
 } // namespace
@@ -54,11 +67,13 @@ TEST_CASE_METHOD(spares_fixture, "a spare is prepared only when it is wanted",
                  "[storage][wal_spares]") {
   CHECK(files() == 0);
   CHECK(spares.take(dir / "000002.log") == 0);
+  std::ofstream{dir / "SPARE-1"} << "mine";
   spares.want(true, 0);
   switched.get_future().wait();
   CHECK(spares.take(dir / "000002.log") == size);
   CHECK(fs::file_size(dir / "000002.log") == size);
-  CHECK(files() == 0);
+  CHECK(fs::file_size(dir / "SPARE-1") == 4);
+  CHECK(files() == 1);
 }
 
 TEST_CASE_METHOD(spares_fixture,

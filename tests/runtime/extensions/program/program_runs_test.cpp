@@ -225,16 +225,18 @@ TEST_CASE("a node removes what it has left, but not what another one has",
   what.environment.push_back("K_SOURCE_RUN=" + mark);
   auto left = start_program(what.command[0], "/", what);
   REQUIRE(left);
-  std::filesystem::create_directories(world.data / "instances/eventd-old");
-  std::filesystem::create_directories(world.data / "instances/foreign");
+  std::filesystem::create_directories(world.data
+                                      / "instances/eventd-0123456789ab-1.2-3");
+  std::filesystem::create_directories(world.data / "instances/eventd-notes");
   program_world other;
   REQUIRE(other.run("exit 0"));
   CHECK(tests::runs(std::to_string(left->process)));
   program_runs again{other.context, world.allowed, world.data.path()};
   REQUIRE(other.wait_for(again.run("lane", what)));
   CHECK(tests::ends(std::to_string(left->process)));
-  CHECK(!std::filesystem::exists(world.data / "instances/eventd-old"));
-  CHECK(std::filesystem::exists(world.data / "instances/foreign"));
+  CHECK(!std::filesystem::exists(world.data
+                                 / "instances/eventd-0123456789ab-1.2-3"));
+  CHECK(std::filesystem::exists(world.data / "instances/eventd-notes"));
   ::kill(left->process, SIGKILL);
   ::waitpid(left->process, nullptr, 0);
 }
