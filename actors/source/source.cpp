@@ -605,10 +605,12 @@ private:
     auto report = reporter_.draft(backlog(), position_.marks());
     if (auto output = readers_.output(); !output.empty())
       report.statistics["output"] = output;
-    if (env_.order().senders_retry && !env_.sink_is_channel())
+    if (const auto& why = env_.order().dedup_warning; !why.empty())
+      report.statistics["dedupWarning"] = why;
+    else if (env_.order().senders_retry && !env_.sink_is_log())
       report.statistics["dedupWarning"]
         = "the sink may get a sender's retry as a duplicate, because it is not "
-          "a Channel or Broker in this namespace whose events eventd stores";
+          "a Channel or Broker in this namespace";
     if (auto problem = worst_problem()) {
       report.standing = problem->is_final ? source_standing::broken
                                           : source_standing::failing;

@@ -80,6 +80,8 @@ struct source_order {
   delivery_fields delivery = {};
   std::string dead_letter_uri = {}; ///< Empty if there is no such sink.
   bool senders_retry = false;       ///< See `resource_kind::retry_window_ms`.
+  /// Why `engine_log` may store such a retry again. Empty if it does not.
+  std::string dedup_warning = {};
 };
 
 struct source_wiring {

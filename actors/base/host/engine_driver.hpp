@@ -153,6 +153,9 @@ struct topic_check {
   /// Finds out whose the topic is. If it has the mark, it gets the settings of
   /// the plan. Without this or `must_own`, the check has to be cheap.
   bool applies_settings = false;
+  /// Kafka and NATS: tells what would come of creating a missing topic, but
+  /// leaves none.
+  bool is_dry_run = false;
   /// The settings of retention that a user has changed in the object, by the
   /// engine's names, such as "retention.ms". No other may be set so that the
   /// topic keeps less. For a stream, it has the other changed settings, too.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include "actors/base/clock/actor_time.hpp"
@@ -338,7 +339,8 @@ void schedule_impl::publish(const schedule_page& waiting) {
       };
   if (has_engine_) {
     hold_behind_engine(waiting);
-    return go_on(find_in_engine(batch_of(jobs_)));
+    return has_moved_ ? find_after_move(batch_of(jobs_), go_on)
+                      : go_on(find_in_engine(batch_of(jobs_)));
   }
   ask_for<std::vector<append_result>>(*this, go_on, wiring_.log, atom::dedup_v,
                                       batch_of(jobs_));
@@ -356,6 +358,35 @@ schedule_impl::find_in_engine(const event_batch& events) {
     found[i].has_offset = false;
   }
   return found;
+}
+
+/// The sealed log may have the original, and forget it before the copy is due.
+void schedule_impl::find_after_move(
+  const event_batch& events,
+  const schedule_store::handler<std::vector<append_result>>& then) {
+  auto merge
+    = [this, events, then](const result<std::vector<append_result>>& sealed) {
+        if (!sealed)
+          return then(sealed.error());
+        auto found = find_in_engine(events);
+        for (auto&& [own, old] : std::views::zip(found, *sealed))
+          if (old.duplicates > 0)
+            own = old;
+        then(std::move(found));
+      };
+  find_partitioner([this, events, merge](const result<channel_actor>& whole) {
+    if (!whole)
+      return merge(whole.error());
+    ask_for<std::vector<append_result>>(
+      *this, merge, caf::actor_cast<caf::actor>(*whole), atom::dedup_v, events);
+  });
+}
+
+void schedule_impl::find_partitioner(
+  const schedule_store::handler<channel_actor>& then) {
+  ask_for<channel_actor>(*this, then, wiring_.directory, atom::lookup_v,
+                         wiring_.info.namespace_name + '/'
+                           + std::string{whole_name(wiring_.info.name)});
 }
 
 /// This node, or an earlier leader, may have sent the events that are due.
@@ -591,9 +622,7 @@ void schedule_impl::append_to_engine(const schedule_page& page,
     is_synced_ = is_at_engine_ = confirmed.has_value();
     if (!confirmed)
       return hold_back(confirmed.error());
-    ask_for<channel_actor>(*this, send, wiring_.directory, atom::lookup_v,
-                           wiring_.info.namespace_name + '/'
-                             + std::string{whole_name(wiring_.info.name)});
+    find_partitioner(send);
     end_round();
   });
 }

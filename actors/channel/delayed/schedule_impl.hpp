@@ -54,6 +54,10 @@ private:
   void add(storage::schedule_events command, work_kind kind);
   void send_now(schedule_page found);
   std::vector<append_result> find_in_engine(const event_batch& events);
+  void find_after_move(
+    const event_batch& events,
+    const schedule_store::handler<std::vector<append_result>>& then);
+  void find_partitioner(const schedule_store::handler<channel_actor>& then);
   bool may_be_in_engine(const due_key& key) const;
   void cancel(schedule_page found);
   void list();
@@ -82,6 +86,7 @@ private:
   schedule_wiring wiring_;
   const channel_id id_ = whole_id(wiring_.info.id);
   const bool has_engine_ = partition_in(wiring_.info.name).has_value();
+  const bool has_moved_ = wiring_.awaits_seal;
   std::unique_ptr<schedule_store> store_ = make_store(*this, wiring_);
   /// A publish whose outcome is unknown may be repeated.
   bool is_repeatable_ = true;

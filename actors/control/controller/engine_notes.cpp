@@ -4,6 +4,7 @@
 #include "actors/control/controller/engine_notes.hpp"
 
 #include "actors/base/object/metadata.hpp"
+#include "actors/control/runner/engine_window.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/status.hpp"
 
@@ -43,6 +44,13 @@ void warn_of_engine(object_response& response) {
     response.warnings.emplace_back(
       "it is not ready, because its engine has not "
       "answered yet; see its conditions");
+}
+
+void warn_of_retries(const object_table& table, const resource_kind& kind,
+                     object_response& response) {
+  if (auto document = parse_document(response.body))
+    if (auto why = warning_of_retries(table, kind, *document); !why.empty())
+      response.warnings.push_back(std::move(why));
 }
 
 } // namespace eventd::actors

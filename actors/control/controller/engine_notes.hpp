@@ -15,4 +15,8 @@ void note_topic_author(const object_table& table, const pending_change& change,
 /// Tells whoever has written a log what they would otherwise have to look up.
 void warn_of_engine(object_response& response);
 
+/// The same for a source whose sink cannot drop its senders' retries.
+void warn_of_retries(const object_table& table, const resource_kind& kind,
+                     object_response& response);
+
 } // namespace eventd::actors

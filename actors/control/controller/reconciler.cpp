@@ -315,6 +315,8 @@ void reconciler::finish_response(pending_change& change) {
                     && !change.is_binding;
   if (is_written && kind.read_log)
     warn_of_engine(response);
+  if (is_written && kind.retry_window_ms > 0)
+    warn_of_retries(core_.table, kind, response);
   if (is_written && !request.dry_run)
     workloads_.warn(kind, response);
   if (&kind == &resource_quota_kind && request.verb != object_verb::remove)

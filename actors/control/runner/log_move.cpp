@@ -9,7 +9,9 @@
 #include <fmt/format.h>
 
 #include "actors/base/host/driver_call.hpp"
+#include "actors/base/object/duration.hpp"
 #include "actors/base/protocol/partition.hpp"
+#include "actors/control/runner/engine_window.hpp"
 #include "actors/control/runner/subscription_runner.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"
@@ -28,9 +30,10 @@ constexpr uint32_t usual_replicas = 3;
 class log_mover {
 public:
   log_mover(const controller_core& core, topic_table& topics, std::string key,
-            const object_request& request)
+            const object_request& request, retry_window_finder retry_window_ms)
     : core_(core), topics_(topics), key_(std::move(key)),
-      is_dry_run_(request.dry_run) {
+      is_dry_run_(request.dry_run),
+      retry_window_ms_(std::move(retry_window_ms)) {
     auto parsed = parse_document(request.body);
     auto order = parsed ? std::move(*parsed) : json::object{};
     engine_ = string_at(order, "engine") == "kafka" ? engine_kind::kafka
@@ -56,15 +59,15 @@ public:
     }
     EVENTD_CO_TRY(check_log(*row));
     EVENTD_CO_TRY(plan(*row));
-    EVENTD_CO_TRY(check_subscriptions());
+    EVENTD_CO_TRY(check_users());
     auto info = row->log->info;
     limits_size_ = row->log->settings.limits_size();
     EVENTD_CO_TRY(co_await check_for_old_topic());
+    EVENTD_CO_TRY(co_await create_topic());
     if (!is_dry_run_) {
-      EVENTD_CO_TRY(co_await create_topic());
       EVENTD_CO_TRY(co_await open(info, partitions_));
-      // The engine may have been slow, and Subscriptions may have come since.
-      if (auto ok = check_subscriptions(); !ok) {
+      // The engine may have been slow, and new users may have come since.
+      if (auto ok = check_users(); !ok) {
         co_await remove_topic();
         co_return ok.error();
       }
@@ -135,15 +138,43 @@ private:
     return {};
   }
 
-  result<void> check_subscriptions() const {
+  result<void> check_users() const {
     const auto* row = core_.table.find_live(key_);
     if (!row || !row->log)
       return failure{ec::not_found, "there is no such channel"};
-    for (const auto& key : core_.users_of(*row->object)) {
+    EVENTD_TRY(check_window(*row));
+    return check_subscriptions(*row);
+  }
+
+  /// Only the default dedup window may become weaker.
+  result<void> check_window(const table_row& row) const {
+    auto why_cut = [&](int64_t wanted_ms) {
+      return why_window_is_cut(engine_, *row.object->kind, document_,
+                               wanted_ms);
+    };
+    auto retry_ms = retry_window_ms_(*row.log);
+    if (auto why = why_cut(retry_ms); !why.empty())
+      return refusal(fmt::format(
+        "a WebhookSource needs a dedup window of {} for its sender's retries, "
+        "but {}. To move as it is, let the source send to another Channel, "
+        "and subscribe this one to it",
+        to_iso_duration(retry_ms), why));
+    const auto& settings = row.log->settings;
+    auto set_ms = settings.is_dedup_window_set ? settings.dedup_window_ms : 0;
+    if (auto why = why_cut(set_ms); !why.empty())
+      return refusal(fmt::format(
+        "it has a dedup window of {}, but {}. To give that window up, remove "
+        "the annotation eventd.dev/dedup-window",
+        to_iso_duration(set_ms), why));
+    return {};
+  }
+
+  result<void> check_subscriptions(const table_row& row) const {
+    for (const auto& key : core_.users_of(*row.object)) {
       const auto* user = core_.table.find_live(key);
       auto document = document_in(user);
       if (partitions_ < 2 || !user || !document
-          || user->follows != row->log->info.name)
+          || user->follows != row.log->info.name)
         continue;
       if (auto found = resolve(core_, *user->object->kind, *document);
           found && found->spec.ordering == delivery_ordering::ordered)
@@ -157,10 +188,14 @@ private:
   }
 
   term_task<topic_state> ensure(topic_plan topic) const {
+    topic_check how{.must_own = true, .is_dry_run = is_dry_run_};
+    // An earlier attempt may have left an empty topic with other settings.
+    how.applies_settings = topic.may_create && !is_dry_run_;
+    for (const auto& limit : order_.retention)
+      how.may_shorten.emplace(limit.key());
     return from_callback<topic_state>([&](auto then) {
-      core_.wiring.engines->ensure(
-        std::move(topic), {.must_own = true, .applies_settings = false},
-        answer_in<topic_state>(*core_.self, then));
+      core_.wiring.engines->ensure(std::move(topic), std::move(how),
+                                   answer_in<topic_state>(*core_.self, then));
     });
   }
 
@@ -230,7 +265,8 @@ private:
       state = co_await ensure(topic);
     }
     if (auto why = state ? state->refusal : state.error()) {
-      co_await remove_topic();
+      if (!is_dry_run_)
+        co_await remove_topic();
       co_return refusal(why->detail);
     }
     // An earlier attempt may have created the topic.
@@ -238,7 +274,8 @@ private:
       own_status()["replicas"] = topic.replicas = state->replicas;
     order_.warnings.insert(order_.warnings.end(), state->warnings.begin(),
                            state->warnings.end());
-    topics_.note_working(key_, topic.owner, *state);
+    if (!is_dry_run_)
+      topics_.note_working(key_, topic.owner, *state);
     co_return {};
   }
 
@@ -253,7 +290,7 @@ private:
                   engine),
       "a batch is no longer stored atomically, and extensions become strings",
       "after a crash, only the dedup window drops the events a source repeats",
-      "the dedup window is not extended for the retries of webhooks",
+      "a new WebhookSource does not extend the dedup window for its retries",
       ("eventd's clients before 0.14 get an error from `read`, until retention "
        "has removed the old events")};
     if (partitions_ > 1)
@@ -267,15 +304,20 @@ private:
       "until you raise that limit or cancel the event",
       engine_ == engine_kind::kafka ? "the topic's max.message.bytes (2 MiB)"
                                     : "NATS' max_payload (1 MiB by default)"));
+    if (!names_an_age(document_) && order_.plan.retention_age_ms != 0)
+      all.push_back(fmt::format(
+        "retention no longer waits for undelivered events: {} removes all "
+        "events after {}, unless you set eventd.dev/retention-age",
+        engine, to_iso_duration(order_.plan.retention_age_ms)));
     if (limits_size_)
       all.emplace_back("a limit on the number or size of events applies to the "
                        "old and the new ones separately, so old events can "
                        "outlast newer ones");
     if (engine_ == engine_kind::kafka)
       all.emplace_back("the dedup window holds a fixed number of events");
-    if (!is_dry_run_ && order_.plan.replicas == 1)
+    if (order_.plan.replicas == 1)
       all.emplace_back("the topic has only one replica");
-    if (is_dry_run_ && replicas_ == 0)
+    if (is_dry_run_ && order_.plan.replicas == 0)
       all.emplace_back("if the engine has fewer than three servers, the events "
                        "may have fewer than three copies");
     all.insert(all.end(), order_.warnings.begin(), order_.warnings.end());
@@ -286,6 +328,7 @@ private:
   topic_table& topics_;
   const std::string key_;
   const bool is_dry_run_;
+  const retry_window_finder retry_window_ms_;
   engine_kind engine_ = engine_kind::none;
   uint32_t partitions_ = 0; ///< 0 until `plan`, if the request names none.
   uint32_t replicas_ = 0;   ///< As requested.
@@ -299,8 +342,10 @@ private:
 
 term_task<edit> plan_log_move(const controller_core& core, topic_table& topics,
                               std::string key, object_request request,
-                              shard_opener open) {
-  log_mover mover{core, topics, std::move(key), request};
+                              shard_opener open,
+                              retry_window_finder retry_window_ms) {
+  log_mover mover{core, topics, std::move(key), request,
+                  std::move(retry_window_ms)};
   co_return co_await mover.run(std::move(open));
 }
 

@@ -511,10 +511,12 @@ log_runner::advance(const table_row& row, const json::object& document) {
 }
 
 term_task<edit> log_runner::plan_move(std::string key, object_request request) {
-  return plan_log_move(core, topics_, std::move(key), std::move(request),
-                       [this](const channel_info& x, uint32_t count) {
-                         return open_on_shards(x, count);
-                       });
+  return plan_log_move(
+    core, topics_, std::move(key), std::move(request),
+    [this](const channel_info& x, uint32_t count) {
+      return open_on_shards(x, count);
+    },
+    [this](const log_part& log) { return retrying_sources_of(log).window_ms; });
 }
 
 /// Each shard that has a partition knows the log, so that it keeps its cursors.

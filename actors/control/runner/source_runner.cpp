@@ -13,6 +13,7 @@
 
 #include "actors/base/errors/error.hpp"
 #include "actors/base/object/metadata.hpp"
+#include "actors/control/runner/engine_window.hpp"
 #include "actors/extensions/rollout/workload_status.hpp"
 #include "actors/extensions/workload/launch.hpp"
 #include "actors/kind/queues/queues.hpp"
@@ -244,7 +245,9 @@ void source_runner::order(child& x, const resource_kind& kind,
   if (!sink.ok())
     refuse(sink.reason, sink.message);
   auto log = sink.ok() ? choose_log(x, manifest->sink, sink.uri, made) : "";
-  mix(mark, sink.uri + sink.reason + made.engine_log + log);
+  made.dedup_warning = warning_of_retries(core.table, kind, document);
+  mix(mark,
+      sink.uri + sink.reason + made.engine_log + log + made.dedup_warning);
   auto context = context_for(sink.uri, log, core.wiring.outlets);
   context.sink_is_log = !made.channel.empty() || !made.engine_log.empty();
   context.sink_is_queue

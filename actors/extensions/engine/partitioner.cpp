@@ -73,6 +73,7 @@ public:
         for (auto& x : std::exchange(waiting_, {}))
           send_part(std::move(x));
       },
+      [this](atom::dedup, event_batch& x) { find_sealed(std::move(x)); },
       [this](atom::moved) { sealed_.ask(); },
     };
   }
@@ -146,6 +147,22 @@ private:
       sealed_.check({}, steady_ms() + limits::owner_patience_ms, refuse);
     else
       refuse(result<void>{});
+  }
+
+  void find_sealed(event_batch events) {
+    using results = std::vector<append_result>;
+    auto tell = [answer = make_response_promise()](
+                  const result<std::span<const append_result>>& found) mutable {
+      if (found)
+        answer.deliver(results(found->begin(), found->end()));
+      else
+        answer.deliver(to_caf(found.error()));
+    };
+    if (sealed_.is_needed())
+      sealed_.check(std::move(events), steady_ms() + limits::owner_patience_ms,
+                    tell);
+    else
+      tell(std::span<const append_result>{});
   }
 
   /// Events can begin to wait while the engine is away.

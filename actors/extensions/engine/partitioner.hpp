@@ -36,8 +36,9 @@ struct partitioner_wiring {
 ///
 /// It passes `read`, `locate`, `await` and `status` to the only partition, or
 /// else fails with `needs_partition`. If the channel has moved, it passes them
-/// and the erases to the sealed log. It answers `probe` with true when no
-/// partition or BRIDGE has trouble with its engine.
+/// and the erases to the sealed log, and answers `dedup` as that log would. It
+/// answers `probe` with true when no partition or BRIDGE has trouble with its
+/// engine.
 /// Thread: scheduler. Blocking: never.
 channel_actor spawn_partitioner(caf::actor_system& system,
                                 partitioner_wiring wiring);

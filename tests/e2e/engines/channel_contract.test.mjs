@@ -341,6 +341,17 @@ suites.jetstream('it warns if NATS has cut its dedup window to the retention age
   await until(() => at.offer(events(1)), stored('1', '1'));
 });
 
+suites.jetstream('a dedup window that NATS has cut grows again with the retention', async (at, nats) => {
+  for (const [name, age] of [['removed', null], ['raised', 'P2D']]) {
+    const windowIs = (seconds) => until(() => nats.streams.info(nats.topicOf(at.namespace, name)),
+      { config: { duplicate_window: seconds * 1e9 } });
+    await at.make('Channel', name, { spec: at.template() }, undefined, { 'dedup-window': 'P1D', 'retention-age': 'PT1M' });
+    await windowIs(60);
+    await at.patch('Channel', name, { metadata: { annotations: { 'eventd.dev/retention-age': age } } });
+    await windowIs(86_400);
+  }
+});
+
 suites.kafka('it warns if its dedup window is full', async (at) => {
   await at.prepare('c', 'Channel');
   await at.make('Channel', 'c', { spec: at.template() }, undefined, { 'dedup-window': 'P1D' });

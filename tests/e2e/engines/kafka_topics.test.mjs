@@ -3,10 +3,13 @@
 
 // Topics of Kafka that are replaced or compressed, refuse events, or have an operator's settings.
 
+import { once } from 'node:events';
+import { connect } from 'node:net';
+
 import { withIds } from '../support/broker_scene.mjs';
 import { ids, idsOf, keyed, ofClass, refTo, unavailable, withEngine } from '../support/engine_scene.mjs';
 import { has, until } from '../support/inbox.mjs';
-import { realKafkaOnly, startKafka, startMock } from '../support/kafka_server.mjs';
+import { ownKafkaOnly, realKafkaOnly, startKafka, startKafkaCluster, startMock } from '../support/kafka_server.mjs';
 import { event, events } from '../support/scene.mjs';
 import { sendSignal } from '../support/threads.mjs';
 
@@ -72,6 +75,48 @@ it('the search for a new leader does not use up the retries of a write', async (
   has(await at.offer([event(1), event(2)]), { status: 202 });
   await at.lists([0, 1, 2]);
 });
+
+it('a publisher does not notice that Kafka has refused a sequence number', async (shared) => {
+  const mock = await startMock(shared.t);
+  const at = await shared.alone(mock.flags, mock);
+  await at.channelIn();
+  await at.publish(events(1));
+  const outOfOrderSequenceNumber = 45;
+  await mock.ask('refuse', outOfOrderSequenceNumber, 1);
+  has(await at.offer([event(1), event(2)]), { status: 202 });
+  await at.lists([0, 1, 2]);
+});
+
+/** Allows these operations on all topics, and so no others. */
+async function allowOnly({ servers }, operations) {
+  const text = (x) => [0, x.length, ...Buffer.from(x)];
+  const [createAcls, topic, allow] = [30, 2, 3];
+  const request = [0, createAcls, 0, 0, 0, 0, 0, 1, ...text('test'), 0, 0, 0, operations.length,
+    ...operations.flatMap((x) => [topic, ...text('*'), ...text('User:ANONYMOUS'), ...text('*'), x, allow])];
+  const [host, port] = servers.split(':');
+  const socket = connect(Number(port), host);
+  socket.write(Buffer.from([0, 0, 0, request.length, ...request]));
+  const [answer] = await once(socket, 'data');
+  socket.destroy();
+  has({ error: answer.readInt16BE(16) }, { error: 0 });
+}
+
+it('only a change of its settings needs AlterConfigs', async (shared) => {
+  const kafka = await startKafkaCluster(shared.t, 1,
+    { 'authorizer.class.name': 'kafka.security.auth.SimpleAclAuthorizer', 'allow.everyone.if.no.acl.found': true });
+  const [read, write, create, remove, grow, describeConfigs] = [3, 4, 5, 6, 7, 10];
+  await allowOnly(kafka, [read, write, create, remove, grow, describeConfigs]);
+  const at = await shared.alone(kafka.flags, kafka);
+  await at.make(kind, 'c', {});
+  await at.restart();
+  await at.patch(kind, 'c', { spec: { numPartitions: 2 } });
+  await at.reaches(kind, 'c', { Ready: true, eventd: { partitions: 2 } });
+  const sink = await at.follow({ kind, ordering: 'unordered' });
+  await at.insist(events(1));
+  has(await sink.next(), event(0));
+  await at.patch(kind, 'c', { spec: { retentionDuration: 'P30D' } });
+  await at.reaches(kind, 'c', { Ready: 'Unauthorized', why: { EngineReady: /needs the AlterConfigs permission/ } });
+}, ownKafkaOnly);
 
 for (const [code, reason, detail] of [[19, 'NotEnoughReplicas', /replicas/], [29, 'WriteRefused', /authorization/]]) {
   it(`a channel and a sink say ${reason} until an event gets through`, async (shared) => {

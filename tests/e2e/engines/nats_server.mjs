@@ -66,8 +66,8 @@ export async function startNats(t, count = 1, jetstreamSettings = '') {
  * `storage` is that of the server, and `quota` that of the account.
  */
 export async function startLimitedNats(t, { storage, ...limits }) {
-  const account = ({ quota = -1, deny = 'nothing' }) => `accounts { A {
-    jetstream { max_file: ${quota}, max_mem: -1 }
+  const account = ({ quota = -1, deny = 'nothing', needsSize = false }) => `accounts { A {
+    jetstream { max_file: ${quota}, max_mem: -1, max_bytes_required: ${needsSize} }
     users: [{ user: test, password: x }, { user: eventd, password: x, permissions { publish { deny: ["${deny}"] } } }]
   } }`;
   const server = await startOne(t, (dir) => {

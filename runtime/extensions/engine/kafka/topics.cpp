@@ -79,6 +79,15 @@ admin_error error_in(rd_kafka_event_t* x) {
   return {RD_KAFKA_RESP_ERR__BAD_MSG};
 }
 
+/// Returns the settings in the answer to a DescribeConfigs that has succeeded.
+std::span<const rd_kafka_ConfigEntry_t*> entries_in(rd_kafka_event_t* answer) {
+  size_t count = 0;
+  const auto* resource
+    = *rd_kafka_DescribeConfigs_result_resources(answer, &count);
+  const auto** entries = rd_kafka_ConfigResource_configs(resource, &count);
+  return {entries, count};
+}
+
 } // namespace
 
 topic_admin::topic_admin(cluster& brokers)
@@ -110,7 +119,9 @@ topic_admin::try_to_ensure(const actors::topic_plan& plan,
   actors::topic_state made;
   auto found = leaders(plan.name);
   if (!found && found.error() == ec::not_found && plan.may_create) {
-    auto created = create(plan);
+    if (how.is_dry_run)
+      return try_out(plan);
+    auto created = create(plan, /*is_dry_run=*/false);
     if (!created && created.error() != ec::already_exists)
       return created.error();
     if (created)
@@ -124,7 +135,8 @@ topic_admin::try_to_ensure(const actors::topic_plan& plan,
     if (created && found && !plan.is_sink)
       std::ignore = check_mark(plan, {.applies_settings = true}, *found);
   }
-  auto is_small = found && found->size() < plan.partitions_min;
+  auto is_small
+    = found && found->size() < plan.partitions_min && !how.is_dry_run;
   if (found && !made.is_own
       && (how.must_own || how.applies_settings || is_small)) {
     auto is_own = EVENTD_TRY(check_mark(plan, how, *found));
@@ -146,6 +158,26 @@ topic_admin::try_to_ensure(const actors::topic_plan& plan,
     remember(plan.name, now ? now->all : old.all);
   }
   assess(plan, made);
+  return made;
+}
+
+/// Tells what `try_to_ensure` would find after it has created the topic.
+result<actors::topic_state>
+topic_admin::try_out(const actors::topic_plan& plan) {
+  EVENTD_TRY(create(plan, /*is_dry_run=*/true));
+  EVENTD_TRY(brokers_.check_guard());
+  actors::topic_state made{
+    .partitions = plan.partitions, .is_own = true, .replicas = plan.replicas};
+  auto all = wanted_settings(plan);
+  all.merge(broker_settings());
+  auto replicas = static_cast<int>(plan.replicas);
+  if (auto needed = replicas_needed(all, {replicas, replicas});
+      replicas < needed)
+    made.refusal = {
+      ec::unreachable,
+      the_topic(plan.name) + " would have " + std::to_string(replicas)
+        + " replica(s), but min.insync.replicas is " + std::to_string(needed),
+      because{actors::too_few_replicas}};
   return made;
 }
 
@@ -222,9 +254,11 @@ result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
   if (!plan.is_sink)
     add_segment_limits(with_segments, found.all, found.own);
   auto applied = apply(plan.name, with_segments, found);
-  // Some providers have their own minimum for segments.
-  if (!applied && applied.error() == ec::invalid_config
-      && with_segments != wanted)
+  // Smaller segments are optional. Some providers have their own minimum, and
+  // eventd may lack the permission.
+  if (!applied && with_segments != wanted
+      && (applied.error() == ec::invalid_config
+          || applied.error() == ec::unauthorized))
     applied = apply(plan.name, wanted, found);
   EVENTD_TRY(applied);
   return true;
@@ -316,10 +350,10 @@ topic_admin::await_leaders(const std::string& topic, size_t partitions) {
 // -- requests of the admin API ------------------------------------------------
 
 /// Sends a request about `subject`, destroys that, and waits for the answer.
-/// @param broker whom to ask, or -1 to let the library choose
 template <class Call, class T>
 owned<rd_kafka_event_t> topic_admin::ask(Call call, T* subject,
-                                         void (*destroy)(T*), int32_t broker) {
+                                         void (*destroy)(T*),
+                                         request_options how) {
   auto wait_ms = static_cast<int>(max_wait.count());
   owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(client_.get())};
   auto* options
@@ -327,8 +361,10 @@ owned<rd_kafka_event_t> topic_admin::ask(Call call, T* subject,
   rd_kafka_AdminOptions_set_request_timeout(options, wait_ms, nullptr, 0);
   rd_kafka_AdminOptions_set_operation_timeout(options, wait_ms - 1'000, nullptr,
                                               0);
-  if (broker >= 0)
-    rd_kafka_AdminOptions_set_broker(options, broker, nullptr, 0);
+  if (how.broker >= 0)
+    rd_kafka_AdminOptions_set_broker(options, how.broker, nullptr, 0);
+  if (how.only_validates)
+    rd_kafka_AdminOptions_set_validate_only(options, 1, nullptr, 0);
   call(client_.get(), &subject, 1, options, queue.get());
   destroy(subject);
   rd_kafka_AdminOptions_destroy(options);
@@ -347,7 +383,8 @@ result<void> topic_admin::verdict(owned<rd_kafka_event_t> answer,
   return why;
 }
 
-result<void> topic_admin::create(const actors::topic_plan& plan) {
+result<void> topic_admin::create(const actors::topic_plan& plan,
+                                 bool is_dry_run) {
   auto* x = rd_kafka_NewTopic_new(
     plan.name.c_str(),
     static_cast<int>(std::max(plan.partitions, plan.partitions_min)),
@@ -364,7 +401,8 @@ result<void> topic_admin::create(const actors::topic_plan& plan) {
     all.emplace("message.timestamp.type", "LogAppendTime");
   for (const auto& [name, value] : all)
     rd_kafka_NewTopic_set_config(x, name.c_str(), value.c_str());
-  return verdict(ask(rd_kafka_CreateTopics, x, rd_kafka_NewTopic_destroy),
+  return verdict(ask(rd_kafka_CreateTopics, x, rd_kafka_NewTopic_destroy,
+                     {.broker = -1, .only_validates = is_dry_run}),
                  plan.name);
 }
 
@@ -386,7 +424,8 @@ topic_admin::describe(const std::string& topic,
   auto answer
     = ask(rd_kafka_DescribeConfigs,
           rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()),
-          rd_kafka_ConfigResource_destroy, std::ranges::max(leaders));
+          rd_kafka_ConfigResource_destroy,
+          {.broker = std::ranges::max(leaders), .only_validates = false});
   topic_settings made;
   // We can use a topic whose settings we cannot read. It just is not ours.
   auto error = error_in(answer.get());
@@ -395,11 +434,7 @@ topic_admin::describe(const std::string& topic,
     return made;
   if (error.code)
     return brokers_.explain(error.code, the_topic(topic), error.words);
-  size_t count = 0;
-  const auto* resource
-    = *rd_kafka_DescribeConfigs_result_resources(answer.get(), &count);
-  const auto** entries = rd_kafka_ConfigResource_configs(resource, &count);
-  for (const auto* x : std::span{entries, count}) {
+  for (const auto* x : entries_in(answer.get())) {
     const auto* value = rd_kafka_ConfigEntry_value(x);
     if (!value)
       continue;
@@ -411,12 +446,37 @@ topic_admin::describe(const std::string& topic,
   return made;
 }
 
+/// Returns the defaults for new topics, or none if eventd may not read them.
+settings topic_admin::broker_settings() {
+  auto id
+    = rd_kafka_controllerid(client_.get(), static_cast<int>(max_wait.count()));
+  if (id < 0)
+    return {};
+  auto answer = ask(rd_kafka_DescribeConfigs,
+                    rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_BROKER,
+                                                std::to_string(id).c_str()),
+                    rd_kafka_ConfigResource_destroy);
+  settings made;
+  if (!error_in(answer.get()).code)
+    for (const auto* x : entries_in(answer.get()))
+      if (const auto* value = rd_kafka_ConfigEntry_value(x))
+        made[rd_kafka_ConfigEntry_name(x)] = value;
+  return made;
+}
+
 result<void> topic_admin::alter(const std::string& topic, const settings& all) {
   auto* x = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
   for (const auto& [name, value] : all)
     rd_kafka_ConfigResource_set_config(x, name.c_str(), value.c_str());
-  return verdict(ask(rd_kafka_AlterConfigs, x, rd_kafka_ConfigResource_destroy),
-                 topic);
+  auto done = verdict(
+    ask(rd_kafka_AlterConfigs, x, rd_kafka_ConfigResource_destroy), topic);
+  if (!done && done.error() == ec::unauthorized)
+    return failure{ec::unauthorized,
+                   done.error().detail
+                     + "; to change its settings, eventd needs the "
+                       "AlterConfigs permission",
+                   because{"Unauthorized"}};
+  return done;
 }
 
 } // namespace eventd::runtime::engine::kafka

@@ -51,6 +51,11 @@ private:
     settings own; ///< Those that are not the broker's defaults.
   };
 
+  struct request_options {
+    int32_t broker; ///< Whom to ask, or -1 to let the library choose.
+    bool only_validates;
+  };
+
   /// What we last heard of a topic.
   struct known_topic {
     std::vector<int32_t> leaders;
@@ -63,10 +68,12 @@ private:
                                        milliseconds wait = max_wait);
   template <class Call, class T>
   owned<rd_kafka_event_t> ask(Call call, T* subject, void (*destroy)(T*),
-                              int32_t broker = -1);
+                              request_options how = {-1, false});
   result<void> verdict(owned<rd_kafka_event_t> answer,
                        const std::string& topic);
-  result<void> create(const actors::topic_plan& plan);
+  result<void> create(const actors::topic_plan& plan, bool is_dry_run);
+  result<actors::topic_state> try_out(const actors::topic_plan& plan);
+  settings broker_settings();
   result<void> grow(const actors::topic_plan& plan);
   result<topic_settings> describe(const std::string& topic,
                                   const std::vector<int32_t>& leaders);

@@ -4,6 +4,7 @@
 #include "runtime/extensions/engine/nats/api.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -25,16 +26,16 @@ result<json::value> read_api_reply(natsMsg* reply, const std::string& names) {
     return unreachable("the answer of NATS is not that of JetStream");
   if (!made.get_object().contains("error"))
     return made;
-  auto stream = "the stream " + names.substr(0, names.find('.'));
+  auto name = names.substr(0, names.find('.'));
+  auto stream = "the stream " + name;
   failure why{ec::unreachable, "NATS refuses a request for " + stream + ": ",
               because{"TopicRefused"}};
   why.detail += text_at(made, "/error/description");
   why.server_code = static_cast<uint16_t>(number_at(made, "/error/err_code"));
   auto code = error_of(why);
-  if (code == api_error::no_stream) {
-    why.detail = stream + " does not exist in NATS";
-    why.reason = "TopicNotFound";
-  } else if (code == api_error::off || code == api_error::off_for_account) {
+  if (code == api_error::no_stream)
+    return missing_stream(name);
+  if (code == api_error::off || code == api_error::off_for_account) {
     why.detail = "JetStream is not enabled for this account of NATS";
     why.reason = "Unreachable";
   } else if (code == api_error::unavailable) {
@@ -64,6 +65,13 @@ void try_api(client& to, request what, const std::string& names, int tries,
 }
 
 } // namespace
+
+failure missing_stream(const std::string& name) {
+  failure why{ec::unreachable, "the stream " + name + " does not exist in NATS",
+              because{"TopicNotFound"}};
+  why.server_code = std::to_underlying(api_error::no_stream);
+  return why;
+}
 
 const json::value& value_at(const json::value& x, std::string_view pointer) {
   static const json::value none;

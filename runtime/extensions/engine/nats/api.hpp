@@ -30,12 +30,16 @@ enum class api_error : uint16_t {
   no_cluster = 10'074,
   off = 10'076,
   headers_too_large = 10'097,
+  size_required = 10'113,
   duplicate_in_process = 10'158,
 };
 
 inline api_error error_of(const failure& x) {
   return static_cast<api_error>(x.server_code);
 }
+
+/// Returns the failure of a request for a stream that does not exist.
+failure missing_stream(const std::string& name);
 
 /// These return the value at a JSON pointer, or else null, 0 or an empty text.
 const json::value& value_at(const json::value& x, std::string_view pointer);
@@ -84,5 +88,9 @@ void ensure_stream(client& to, const actors::topic_plan& plan,
                    engine_handler<checked_stream> then);
 void remove_stream(client& to, const actors::topic_plan& plan,
                    engine_handler<bool> then);
+
+/// Deletes the stream that `ensure_stream` has created for a dry run, if any.
+void remove_trial(client& to, const actors::topic_plan& plan,
+                  engine_handler<bool> then);
 
 } // namespace eventd::runtime::engine::nats

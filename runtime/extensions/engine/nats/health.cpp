@@ -234,12 +234,12 @@ void stream_health::probe(const entry_ptr& x, client::task then) {
   client_.send(std::move(what));
 }
 
-/// Nobody waits for the answer, because streams work without it.
-void stream_health::refresh_account() {
+/// Routine checks do not wait for the answer, because streams work without it.
+void stream_health::refresh_account(client::task then) {
   if (clock::now() < account_due_)
-    return;
+    return then();
   account_due_ = clock::now() + max_wait;
-  ask(client_, "INFO", "", {}, 1, [this](const result<json::value>& x) {
+  ask(client_, "INFO", "", {}, 1, [this, then](const result<json::value>& x) {
     account_ = x ? *x : nullptr;
     auto usage
       = number_at(account_, "/storage") + number_at(account_, "/memory");
@@ -248,6 +248,7 @@ void stream_health::refresh_account() {
         each.second->shortage.reset();
     auto is_denied = !x && x.error().reason == "Unauthorized";
     account_due_ = clock::now() + (is_denied ? health_memory : account_life);
+    then();
   });
 }
 

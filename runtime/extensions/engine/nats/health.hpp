@@ -59,10 +59,11 @@ public:
   /// Finds out why the stream would refuse an event.
   void check(const actors::topic_plan& plan, const json::value& info,
              refusal_handler then);
+  /// Gets the account's statistics unless they are recent, and calls `then`.
+  void refresh_account(client::task then = [] {});
 
 private:
   void probe(const entry_ptr& x, client::task then);
-  void refresh_account();
 
   client& client_;
   const bool has_login_;

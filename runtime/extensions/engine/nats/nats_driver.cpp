@@ -224,19 +224,15 @@ public:
               engine_handler<actors::topic_state> then) override {
     if (auto checked = check_nats_names(plan); !checked)
       return then(checked.error());
-    auto finish = [this, plan, then](const result<checked_stream>& x) {
+    auto finish = [this, plan, how, then](const result<checked_stream>& x) {
       if (!x)
         return then(x.error());
-      auto state = x->state;
-      if (auto most = client_.max_payload(); most > 0 && most < usual_payload)
-        state.warnings.push_back("NATS refuses events of more than "
-                                 + std::to_string(most)
-                                 + " bytes (max_payload)");
-      health_.check(plan, x->info,
-                    [state, then](std::optional<failure> why) mutable {
-                      state.refusal = std::move(why);
-                      then(std::move(state));
-                    });
+      auto tell = how.is_dry_run ? after_trial(plan, then) : then;
+      // A move cannot be undone, so it must know whether the account is full.
+      if (how.must_own)
+        health_.refresh_account([=, this] { assess(plan, *x, tell); });
+      else
+        assess(plan, *x, tell);
     };
     client_.post([=, this] { ensure_stream(client_, plan, how, finish); });
   }
@@ -259,6 +255,35 @@ public:
   }
 
 private:
+  using state_handler = engine_handler<actors::topic_state>;
+
+  /// Adds what the stream would do with an event.
+  void assess(const actors::topic_plan& plan, const checked_stream& stream,
+              const state_handler& then) {
+    auto state = stream.state;
+    if (auto most = client_.max_payload(); most > 0 && most < usual_payload)
+      state.warnings.push_back("NATS refuses events of more than "
+                               + std::to_string(most) + " bytes (max_payload)");
+    health_.check(plan, stream.info,
+                  [state, then](std::optional<failure> why) mutable {
+                    state.refusal = std::move(why);
+                    then(std::move(state));
+                  });
+  }
+
+  /// Returns a handler that first deletes the stream of a dry run.
+  state_handler after_trial(const actors::topic_plan& plan,
+                            const state_handler& then) {
+    return [this, plan, then](const result<actors::topic_state>& state) {
+      remove_trial(client_, plan, [state, then](const result<bool>& gone) {
+        if (gone)
+          return then(state);
+        then(unreachable("the dry run cannot delete its empty stream: "
+                         + gone.error().detail));
+      });
+    };
+  }
+
   stream_health health_; ///< The client calls it until it is destroyed.
   client client_;
 };

@@ -141,15 +141,17 @@ bool shortens(std::string_view key, const json::value& from,
 json::object with_changes(json::object config, const json::object& planned,
                           const actors::topic_check& how) {
   const auto* window = config.if_contains("duplicate_window");
-  auto was_cut = window && *window == value_at(config, "/max_age");
+  auto old_age = value_at(config, "/max_age");
+  auto was_cut = window && *window == old_age;
   for (const auto& x : planned) {
     std::string key{x.key()};
     if (how.may_shorten.contains(key)
-        || (how.removed.contains(key) && !shortens(key, config[key], x.value()))
-        || (key == "duplicate_window" && was_cut
-            && how.may_shorten.contains("max_age")))
+        || (how.removed.contains(key)
+            && !shortens(key, config[key], x.value())))
       config[key] = x.value();
   }
+  if (was_cut && config["max_age"] != old_age)
+    config["duplicate_window"] = planned.at("duplicate_window");
   limit_duplicate_window(config);
   return config;
 }
@@ -196,6 +198,8 @@ void create_stream(client& to, const topic_plan& plan, int replicas,
         auto code = error_of(why);
         if (is_guess && code == api_error::no_cluster)
           return create_stream(to, plan, 1, then);
+        if (code == api_error::size_required)
+          why.detail += "; set eventd.dev/retention-bytes";
         // A cluster of two looks like one of three in which a server is down.
         // There, a single copy would be a bad surprise.
         if (is_guess
@@ -241,6 +245,13 @@ void check_stream(client& to, const topic_plan& plan,
   ask(to, "STREAM.UPDATE", plan.name, wanted, 1, finish);
 }
 
+/// NATS cannot check a stream without creating it. The stream of a dry run has
+/// a mark of its own, so that nobody uses it, and no other is deleted for it.
+topic_plan trial_of(topic_plan plan) {
+  plan.owner += " in a dry run";
+  return plan;
+}
+
 } // namespace
 
 std::string subject_in(const json::value& config, const topic_plan& plan) {
@@ -265,15 +276,27 @@ void ensure_stream(client& to, const topic_plan& plan,
   ask_stream(
     to, plan.name,
     [&to, plan, how, then = std::move(then)](const result<json::value>& info) {
-      if (info)
-        check_stream(to, plan, how, *info, then);
-      else if (plan.may_create
-               && error_of(info.error()) == api_error::no_stream)
-        create_stream(to, plan, 3, then);
-      else
-        then(info.error());
+      auto go_on_without = [&to, plan, how, then](const failure& why) {
+        if (plan.may_create && error_of(why) == api_error::no_stream)
+          create_stream(to, how.is_dry_run ? trial_of(plan) : plan, 3, then);
+        else
+          then(why);
+      };
+      if (!info)
+        return go_on_without(info.error());
+      if (!has_stream_mark(*info, trial_of(plan)))
+        return check_stream(to, plan, how, *info, then);
+      // A dry run was cut short.
+      remove_trial(to, plan, [plan, go_on_without](const result<bool>& gone) {
+        go_on_without(gone ? missing_stream(plan.name) : gone.error());
+      });
     },
     plan.subject);
+}
+
+void remove_trial(client& to, const topic_plan& plan,
+                  engine_handler<bool> then) {
+  remove_stream(to, trial_of(plan), std::move(then));
 }
 
 void remove_stream(client& to, const topic_plan& plan,
