@@ -17,6 +17,13 @@ bool is_extension_name(std::string_view x) {
   });
 }
 
+std::string_view keep_failed_in(const json::object& document) {
+  const auto* value = object_at(document, "metadata.annotations")
+                        .if_contains("eventd.dev/keep-failed");
+  return value && value->is_string() ? std::string_view{value->get_string()}
+                                     : "true";
+}
+
 void read_overrides(strict_reader fields, source_manifest& made) {
   constexpr std::string_view own[]{"id",   "source",      "type",
                                    "data", "specversion", "datacontenttype"};
@@ -59,6 +66,7 @@ result<source_manifest> read_sink(const json::object& document) {
     spec.refuse("nodeName", "'" + made.node
                               + "' must be the number of a node, as in "
                                 "--node-id");
+  made.keeps_failed = keep_failed_in(document) != "false";
   if (problem)
     return *problem;
   return made;
@@ -73,6 +81,11 @@ std::string path_of_source(const json::object& document,
 }
 
 result<void> admit_source(const json::object& given, const json::object*) {
+  if (auto word = keep_failed_in(given); word != "true" && word != "false")
+    return failure{ec::invalid_resource,
+                   "the annotation eventd.dev/keep-failed must be \"true\" or "
+                   "\"false\"",
+                   "metadata.annotations"};
   auto read = read_sink(given);
   return read ? result<void>{} : read.error();
 }

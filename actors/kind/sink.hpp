@@ -20,6 +20,7 @@ struct source_manifest {
   /// Extensions to set on each event. They replace those that it has.
   std::vector<std::pair<std::string, std::string>> overrides;
   std::string node; ///< `spec.nodeName`. If empty, the leader of its shard.
+  bool keeps_failed = true; ///< The annotation `eventd.dev/keep-failed`.
 };
 
 /// Reads both forms of `sink`: a Destination, and the reference of 2019.

@@ -50,6 +50,9 @@ struct source_event {
   std::optional<uint64_t> ticket = {};
   bool is_new = false;      ///< The origin says that this is no redelivery.
   header_list headers = {}; ///< The trace context of a webhook.
+  /// If the sink refuses it, the origin is sure to get it back. So SOURCE does
+  /// not keep it as a failed event.
+  bool origin_keeps = false;
 };
 
 /// The position of a source, as a few short named values that the source
@@ -130,8 +133,8 @@ public:
   /// failure, and later restarts the reader from its marks.
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
-  /// Called once the event with this ticket is delivered, dead-lettered, stored
-  /// by SOURCE or given up. Returns true if the reader acknowledges it to the
+  /// Called once the event with this ticket is delivered, dead-lettered, parked
+  /// by SOURCE or has failed. Returns true if the reader acknowledges it to the
   /// origin only after the whole step. If the source stops before that, it then
   /// recognises the redelivery.
   virtual bool settle(uint64_t /*ticket*/, bool /*has_arrived*/) {

@@ -32,6 +32,16 @@ public:
     write();
   }
 
+  /// Calls `then` once all changes so far are durable. Any number of callers
+  /// may wait like this, and they share their writes.
+  void write_durably(std::function<void()> then) {
+    next_callers_.push_back(std::move(then));
+    if (callers_.empty() && failures_ == 0)
+      write();
+    else
+      write_soon();
+  }
+
   void write_if_due(int64_t now_ms) {
     if (due_ms_ <= now_ms)
       write();
@@ -53,6 +63,7 @@ private:
     has_changed_ = false;
     due_ms_ = source_env::never;
     auto serial = ++serial_;
+    callers_.append_range(std::exchange(next_callers_, {}));
     auto next = position_.next_write(finder_.uses_claims());
     if (next.text.size() > limits::position_bytes_max)
       return fail("it has more than "
@@ -60,7 +71,7 @@ private:
     const auto& uid = env_.order().uid;
     cursor_commit row{next.is_whole ? uid : changes_row(uid),
                       storage::no_channel, std::move(next.text),
-                      has_waiter() || env_.is_stopping()};
+                      has_waiter() || !callers_.empty() || env_.is_stopping()};
     // An answer of `unit_t` is an empty message. In CAF 0.17, only the
     // continuation of an untyped request accepts that.
     auto home = caf::actor_cast<caf::actor>(env_.wiring().home);
@@ -84,10 +95,13 @@ private:
     if (std::exchange(failures_, 0) > 0)
       reporter_.report_soon();
     auto then = std::exchange(waiter_, {});
+    auto callers = std::exchange(callers_, {});
     if (has_changed_)
       write_soon();
     if (then)
       then();
+    for (const auto& caller : callers)
+      caller();
   }
 
   void fail(const std::string& why) {
@@ -112,6 +126,9 @@ private:
   uint64_t serial_ = 0;      ///< Only the answer to the newest write counts.
   int64_t due_ms_ = source_env::never;
   std::function<void()> waiter_;
+  /// Those of `write_durably` that wait for this write, and for the next.
+  std::vector<std::function<void()>> callers_;
+  std::vector<std::function<void()>> next_callers_;
   uint32_t failures_ = 0; ///< In a row.
   std::string problem_;
 };

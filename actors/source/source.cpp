@@ -10,6 +10,7 @@
 #include "actors/source/position_writer.hpp"
 #include "actors/source/reader_driver.hpp"
 #include "actors/subscription/retry_policy.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -31,6 +32,9 @@ public:
       [this](atom::hook, hook_request& request) {
         return hook(std::move(request));
       },
+      [this](atom::inquire, const inquiry_request& request) {
+        return inquire(request);
+      },
       [this](atom::flush) { flush(); },
       [this](atom::stop) { stop(); },
       [this](atom::tick) { readers_.clock_was_set(); },
@@ -39,6 +43,13 @@ public:
 
 private:
   static constexpr int64_t never = source_env::never;
+
+  /// A request to resend, give up or forget events.
+  struct user_change {
+    inquiry_request request;
+    caf::typed_response_promise<inquiry_answer> promise;
+    result<inquiry_answer> answer = inquiry_answer{};
+  };
 
   // -- where events come from -------------------------------------------------
 
@@ -173,15 +184,19 @@ private:
       if (payloads_.empty() || must_find_ || sink_.failures() > 0)
         return finish();
     }
-    if (payloads_.empty() && !must_find_) {
+    if (payloads_.empty() && changes_.empty() && !must_find_) {
       is_busy_ = false;
       return;
     }
     // The last node of the cluster may have been upgraded since the start.
     if (!finder_.uses_claims() && finder_.can_use_claims())
       must_find_ = true;
-    if (must_find_)
+    if (must_find_) {
+      refuse_changes("the source is looking for its position");
       return finder_.start();
+    }
+    if (!changes_.empty())
+      return change_between_appends();
     auto& payload = current();
     if (payload.batch.empty())
       payload.pack(env_.order(), position_);
@@ -335,7 +350,7 @@ private:
     // While it stops, a source delivers only the events of webhooks.
     if (!env_.is_stopping() || (is_delivering_ && !current().reader))
       sender_.send_due();
-    if (!is_delivering_)
+    if (!is_delivering_ || unstored_failures_ > 0)
       return;
     if (!outbox->has_batch()) {
       is_delivering_ = false;
@@ -345,15 +360,27 @@ private:
         finish();
       else if (current().reader)
         write_progress();
-    } else if (outbox->is_stuck(env_.now_ms()) && sender_.may_park(position_)) {
+    } else if (outbox->is_stuck(env_.now_ms()) && sender_.may_park()) {
       park();
     } else if (env_.now_ms() < outbox->grace_end_ms()) {
       env_.wake_at(outbox->grace_end_ms());
     }
   }
 
-  /// Reports a finished event to its owner: see `outgoing_event::holder`.
-  void settle(const outgoing_event& event, bool has_arrived, int32_t status) {
+  /// The owner of a failed event hears of it only once the position has it.
+  void end_event(const outgoing_event& event, bool has_arrived,
+                 int32_t status) {
+    if (!has_arrived && sender_.keeps(event)) {
+      keep_failed(position_, event);
+      if (event.held_by == outgoing_event::holder::position)
+        return writer_.write_soon();
+      ++unstored_failures_;
+      return writer_.write_durably([this, event] {
+        --unstored_failures_;
+        settle(event, /*has_arrived=*/false);
+        pump();
+      });
+    }
     // A webhook's sender must not be told that a refused event is stored.
     if (!has_arrived && event.held_by == outgoing_event::holder::batch)
       for (auto& waiting : current().hooks) {
@@ -362,6 +389,11 @@ private:
         else if (env_.order().senders_retry)
           waiting.answer = try_later("SinkFailed", sink_.problem());
       }
+    settle(event, has_arrived);
+  }
+
+  /// Reports a finished event to its owner: see `outgoing_event::holder`.
+  void settle(const outgoing_event& event, bool has_arrived) {
     switch (event.held_by) {
     case outgoing_event::holder::batch:
       EVENTD_ASSERT(is_delivering_);
@@ -383,13 +415,125 @@ private:
   /// write stores those events and the marks that move past them.
   void park() {
     is_delivering_ = false;
-    auto tickets = sender_.park(current().marks, position_);
+    auto tickets = sender_.park(current().marks);
     writer_.write_then([this, tickets] {
       for (auto ticket : tickets)
         current().settler->settle(ticket, /*has_arrived=*/true);
       close_payload();
       take_turn();
     });
+  }
+
+  // -- failed events ----------------------------------------------------------
+
+  caf::result<inquiry_answer> inquire(const inquiry_request& request) {
+    using enum inquiry_verb;
+    if (!has_position_ || env_.is_stopping())
+      return to_caf(failure{ec::not_ready,
+                            search_error_.empty()
+                              ? "the source is starting or stopping"
+                              : "the source cannot start: " + search_error_});
+    auto verb = request.verb;
+    if (verb == list)
+      return list_failed(position_, request);
+    if (verb == list_waiting)
+      return sender_.list_retrying(request);
+    if (verb == trace || verb > retry_waiting)
+      return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
+    if (must_find_)
+      return to_caf(
+        failure{ec::not_ready, "the source is looking for its position"});
+    if (changes_.size() + applied_.size() >= limits::source_changes_max)
+      return to_caf(
+        failure{ec::overloaded, "too many changes are waiting for the disk"});
+    auto promise = env_.self()->make_response_promise<inquiry_answer>();
+    if (env_.sink_is_channel()) {
+      changes_.push_back({request, promise});
+      flush();
+    } else {
+      apply({request, promise});
+      writer_.write_durably([this] { answer_change(); });
+      pump();
+    }
+    return promise;
+  }
+
+  /// An append to a channel carries the next step of the position, so nothing
+  /// else may take a step meanwhile.
+  void change_between_appends() {
+    apply(std::move(changes_.front()));
+    changes_.pop_front();
+    if (!payloads_.empty())
+      current().batch = {};
+    writer_.write_then([this] {
+      answer_change();
+      take_turn();
+    });
+  }
+
+  void apply(user_change change) {
+    change.answer = change_events(change.request);
+    applied_.push_back(std::move(change));
+    reporter_.report_soon();
+  }
+
+  /// Answers the oldest applied change, unless the source has quit meanwhile.
+  void answer_change() {
+    if (applied_.empty())
+      return;
+    if (auto& change = applied_.front(); change.answer)
+      change.promise.deliver(*change.answer);
+    else
+      change.promise.deliver(to_caf(change.answer.error()));
+    applied_.pop_front();
+  }
+
+  /// As in a subscription, `retry` and `drop` change a retrying event only if
+  /// the request names no other event.
+  result<inquiry_answer> change_events(const inquiry_request& request) {
+    inquiry_answer answer;
+    if (request.verb == inquiry_verb::retry_waiting) {
+      answer.changed = sender_.try_all_now(request.since_ms, request.until_ms);
+      answer.state = event_state::retrying;
+      return answer;
+    }
+    auto drops = request.verb == inquiry_verb::drop;
+    if (!request.is_only_waiting && drops) {
+      answer.changed = forget_failed(position_, request);
+      sender_.forget(request.first, request.end);
+    } else if (!request.is_only_waiting) {
+      auto resent = resend_failed(position_, request);
+      answer.changed = resent.selected;
+      resend(std::move(resent.events));
+    }
+    if (request.end - request.first == 1 && !request.is_only_failed
+        && EVENTD_TRY(sender_.change_retrying(request.first, drops))) {
+      answer.changed = 1;
+      answer.state = event_state::retrying;
+    }
+    return answer;
+  }
+
+  void resend(std::vector<outgoing_event> events) {
+    if (!env_.sink_is_channel())
+      return add_to_outbox(std::move(events));
+    auto reader = reader_of(std::move(events));
+    for (auto step = reader->next(0);
+         auto* batch = std::get_if<emit_events>(&step); step = reader->next(0))
+      enqueue(
+        {std::move(batch->events), std::move(batch->marks), env_.wall_ms()});
+  }
+
+  void add_to_outbox(std::vector<outgoing_event> events) {
+    if (!events.empty())
+      watch_backlog();
+    for (auto& event : events)
+      sender_.add(std::move(event));
+  }
+
+  void refuse_changes(const std::string& why) {
+    for (auto& change : std::exchange(changes_, {}))
+      change.promise.deliver(to_caf(failure{ec::not_ready, why}));
   }
 
   // -- start and stop ---------------------------------------------------------
@@ -437,21 +581,25 @@ private:
     retry(why);
   }
 
-  /// Also resumes the events that an earlier SOURCE has parked.
+  /// Also resumes the events that an earlier SOURCE has parked or was
+  /// resending.
   void start_readers() {
     auto readers = readers_.make_readers();
     sender_.clear();
     auto events = stored_events(position_.parked());
     reporter_.warn({position_.parked().size() - events.size(),
                     "an event in the position cannot be read"});
-    if (!events.empty() && env_.sink_is_log()) {
-      readers.push_back(reader_of(std::move(events)));
-    } else if (!events.empty()) {
-      for (auto& event : events)
-        sender_.add(std::move(event));
-      watch_backlog();
-      pump();
-    }
+    std::vector<outgoing_event> parked;
+    std::vector<outgoing_event> resent;
+    for (auto& event : events)
+      if (!event.trouble || event.trouble->is_retrying)
+        (event.trouble ? resent : parked).push_back(std::move(event));
+    if (!parked.empty() && env_.sink_is_log())
+      readers.push_back(reader_of(std::move(parked)));
+    else
+      add_to_outbox(std::move(parked));
+    resend(std::move(resent));
+    pump();
     readers_.start(std::move(readers));
   }
 
@@ -464,7 +612,8 @@ private:
     for (const auto& payload : payloads_)
       if (payload.reader)
         position_.remember(payload.done);
-    payloads_.remove_if([](const auto& x) { return x.reader.has_value(); });
+    // This includes the failed events that are being resent.
+    payloads_.remove_if([](const auto& x) { return x.hooks.empty(); });
   }
 
   void stop() {
@@ -495,7 +644,7 @@ private:
   void finish() {
     EVENTD_ASSERT(env_.is_stopping());
     is_busy_ = is_finishing_ = true;
-    if (sender_.has_open_attempts())
+    if (sender_.has_open_attempts() || unstored_failures_ > 0)
       return;
     sender_.clear();
     is_delivering_ = false;
@@ -520,6 +669,8 @@ private:
   bool needs_last_write() const { return !must_find_ && writer_.is_dirty(); }
 
   void quit() {
+    changes_.splice(changes_.end(), applied_);
+    refuse_changes("the source is stopping");
     for (auto& payload : std::exchange(payloads_, {}))
       for (auto& waiting : payload.hooks)
         waiting.promise.deliver(
@@ -562,7 +713,8 @@ private:
   /// Reports while events wait, because a hanging sink causes no other report.
   void check_backlog() {
     backlog_due_ms_ = never;
-    auto is_idle = payloads_.empty() && sender_.size() == 0;
+    auto is_idle
+      = payloads_.empty() && sender_.size() == 0 && unstored_failures_ == 0;
     if (!is_idle || sender_.outbox())
       reporter_.report_soon();
     if (is_idle)
@@ -573,7 +725,7 @@ private:
 
   /// Describes the unfinished events as a subscription would.
   subscription_status backlog() const {
-    auto status = sender_.backlog(position_);
+    auto status = sender_.backlog();
     auto& oldest = status.oldest;
     for (const auto& payload : payloads_) {
       if (oldest.pending == 0 && !payload.events.empty()) {
@@ -592,6 +744,11 @@ private:
   std::optional<give_up> worst_problem() const {
     if (!search_error_.empty())
       return give_up{"SinkNotReady", search_error_};
+    if (sender_.lacks_room())
+      return give_up{"FailedListFull",
+                     "the list of failed events is full, so refused events are "
+                     "retried, and the source may have to wait; make room with "
+                     "'eventctl failed retry' or 'eventctl failed forget'"};
     if (sink_.has_failed())
       return give_up{"SinkFailed", sink_.problem()};
     if (writer_.failures() >= source_failures_max)
@@ -603,6 +760,8 @@ private:
 
   source_report describe() const {
     auto report = reporter_.draft(backlog(), position_.marks());
+    if (has_position_)
+      report.statistics["failed"] = position_.failed();
     if (auto output = readers_.output(); !output.empty())
       report.statistics["output"] = output;
     if (const auto& why = env_.order().dedup_warning; !why.empty())
@@ -631,8 +790,11 @@ private:
                           std::bind_front(&source_state::search_failed, this)};
   position_writer writer_{env_, reporter_, finder_, position_};
   redelivery_filter redeliveries_{position_};
-  source_sender sender_{env_, reporter_, sink_,
-                        std::bind_front(&source_state::settle, this),
+  source_sender sender_{env_,
+                        reporter_,
+                        sink_,
+                        position_,
+                        std::bind_front(&source_state::end_event, this),
                         [this] { pump(); }};
   reader_driver readers_{env_,      reporter_,
                          position_, redeliveries_,
@@ -641,6 +803,9 @@ private:
   /// The first is being sent. Each reader adds at most one, and webhooks are
   /// limited by `limits::hooks_waiting_max`.
   std::list<source_payload> payloads_;
+  std::list<user_change> changes_; ///< See `change_between_appends`.
+  std::list<user_change> applied_; ///< They wait for the position's write.
+  size_t unstored_failures_ = 0;   ///< See `end_event`.
   bool has_position_ = false;  ///< A search has succeeded, so readers may run.
   bool must_find_ = true;      ///< Nothing may be sent before the next search.
   bool is_busy_ = false;       ///< See `take_turn`.

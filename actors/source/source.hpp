@@ -40,6 +40,10 @@ inline constexpr size_t hooks_in_batch_max = 64;
 /// nodes. Beyond it, the source waits, and says why in its status.
 inline constexpr size_t position_bytes_max = size_t{32} << 20;
 
+/// The most requests to resend or forget events that wait for one source.
+/// Further ones fail with `ec::overloaded`.
+inline constexpr size_t source_changes_max = 16;
+
 /// How long a source that is told to stop waits for its sink and its position.
 inline constexpr int64_t source_stop_ms = 2'000;
 
@@ -52,6 +56,9 @@ using source_actor = caf::typed_actor<
   // Handles a webhook, and answers when its events are stored.
   // Fails: overloaded, not_ready (the source is starting or stopping).
   caf::replies_to<atom::hook, hook_request>::with<hook_answer>,
+  // Lists, resends, gives up or forgets events. It answers a change once that
+  // is durable. Fails: overloaded, not_ready, conflict, invalid_request.
+  caf::replies_to<atom::inquire, inquiry_request>::with<inquiry_answer>,
   // Waits for the events that are on their way to the sink, stores its position
   // and quits, all within `limits::source_stop_ms`. An exit message ends it at
   // once.
@@ -82,6 +89,7 @@ struct source_order {
   bool senders_retry = false;       ///< See `resource_kind::retry_window_ms`.
   /// Why `engine_log` may store such a retry again. Empty if it does not.
   std::string dedup_warning = {};
+  bool keeps_failed = true; ///< Otherwise it drops what its sink refuses.
 };
 
 struct source_wiring {

@@ -8,7 +8,10 @@
 
 #include "actors/base/protocol/group_hints.hpp"
 #include "actors/base/protocol/group_target.hpp"
+#include "actors/base/text/named_fields.hpp"
 #include "actors/source/source_position.hpp"
+#include "actors/subscription/dead_letter.hpp"
+#include "actors/subscription/retry_policy.hpp"
 #include "actors/subscription/schedules.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
@@ -24,6 +27,10 @@ constexpr size_t shown_id_bytes_max = 200;
 /// The grace period of a batch while the position remembers many events. It
 /// must end, because the source forgets them only when it reads them again.
 constexpr int64_t long_grace_ms = 30'000;
+
+/// Stands where a parked event has its length. So version 0.14 cannot read a
+/// failed event: it warns and keeps the mark, instead of sending and losing it.
+constexpr std::string_view failed_tag = "\xff\xff\xff\xff";
 
 size_t bytes_parked(const outgoing_event& event) {
   auto is_parked = event.held_by == outgoing_event::holder::position
@@ -98,6 +105,7 @@ outgoing_event source_outbox::remove(log_offset offset) {
   auto event = std::move(events_.at(offset).event);
   events_.erase(offset);
   batch_.erase(offset);
+  without_room_.erase(offset);
   parked_bytes_ -= bytes_parked(event);
   if (events_.empty()) {
     EVENTD_ASSERT(parked_bytes_ == 0);
@@ -137,19 +145,29 @@ delivery_step source_outbox::next(int64_t now_ms) {
         continue;
       return step;
     }
-    // A failed event stays, or its retries would begin again each time.
-    const auto& event = events_.at(step.offset).event;
-    if (!event.ticket || window_.at(step).has_failed()
-        || !event.settler->is_taken_back(*event.ticket))
+    auto& sent = events_.at(step.offset);
+    sent.attempt = step;
+    const auto& event = sent.event;
+    // A retrying event stays, or its retries would begin again each time.
+    auto is_taken_back = event.ticket && !window_.at(step).has_failed()
+                         && event.settler->is_taken_back(*event.ticket);
+    if (!is_taken_back && !event.is_forgotten)
       return step;
     window_.skip(step);
     remove(step.offset);
   }
 }
 
+bool source_outbox::is_open(const delivery_step& step) const {
+  const auto* tracked = window_.find(step.offset);
+  return tracked && tracked->in_flight
+         && events_.at(step.offset).attempt.leg == step.leg;
+}
+
 source_outbox::attempt_result
 source_outbox::on_outcome(const delivery_step& step,
                           const delivery_outcome& outcome, int64_t now_ms) {
+  without_room_.erase(step.offset);
   if (outcome.hints.is_unconfirmed && window_.spare(step, now_ms))
     return {};
   if (outcome.hints.is_broken)
@@ -211,6 +229,77 @@ void source_outbox::count_sink_failure(int64_t now_ms) {
   sink_failed_ms_ = now_ms;
 }
 
+// -- failed events ------------------------------------------------------------
+
+bool source_outbox::may_be_last(const delivery_step& step,
+                                const delivery_outcome& outcome) const {
+  if (!window_.is_failure(step.leg, outcome))
+    return false;
+  if (!spec_.dead_letter_uri.empty())
+    return step.leg == delivery_leg::dead_letter && ends_loop(outcome);
+  return classify(outcome.status) == verdict::final
+         || step.attempt > spec_.delivery.retry.value_or(UINT32_MAX);
+}
+
+void source_outbox::wait_for_room(const delivery_step& step, int64_t now_ms) {
+  // Together, such events make at most 20 attempts a second.
+  constexpr int64_t delay_ms_min = 5'000;
+  auto delay_ms = std::max(delay_ms_min, 50 * static_cast<int64_t>(size()));
+  without_room_.insert(step.offset);
+  window_.put_back(step, now_ms + delay_ms);
+}
+
+void source_outbox::offer_room() {
+  for (auto left = limits::source_deliveries_max; left > 0 && waits_for_room();
+       --left)
+    window_.try_now(without_room_.extract(without_room_.begin()).value());
+}
+
+std::map<uint64_t, log_offset> source_outbox::retrying() const {
+  std::map<uint64_t, log_offset> found;
+  for (const auto& [at, tracked] : window_.tracked())
+    if (const auto& event = events_.at(at).event;
+        event.trouble && !event.is_forgotten
+        && (tracked.has_failed() || without_room_.contains(at)))
+      found.emplace(event.trouble->offset, at);
+  return found;
+}
+
+source_outbox::attempt_result source_outbox::give_up(log_offset at,
+                                                     int64_t now_ms) {
+  const auto& tracked = *window_.find(at);
+  if (tracked.leg == delivery_leg::dead_letter && tracked.attempts == 0)
+    return {}; // It was given up a moment ago.
+  const auto& found = events_.at(at);
+  delivery_outcome last;
+  last.status = tracked.last_status;
+  last.body = found.event.trouble->cause.answer;
+  last.error = "given up on request";
+  if (tracked.in_flight)
+    window_.put_back(found.attempt, now_ms);
+  auto fate = window_.give_up(at, last, now_ms);
+  window_.on_committed(window_.version());
+  if (fate == event_fate::goes_on)
+    return {};
+  return {fate, remove(at)};
+}
+
+void source_outbox::forget(uint64_t first, uint64_t end, int64_t now_ms) {
+  std::vector<log_offset> tracked;
+  for (auto& [at, each] : events_) {
+    auto& event = each.event;
+    if (!is_failed_mark(event.mark) || event.trouble->offset < first
+        || event.trouble->offset >= end)
+      continue;
+    event.is_forgotten = true;
+    if (window_.find(at))
+      tracked.push_back(at);
+  }
+  // `next` drops them when they are due.
+  if (!tracked.empty())
+    window_.try_all_now(tracked, now_ms);
+}
+
 // -- parking events -----------------------------------------------------------
 
 bool source_outbox::is_stuck(int64_t now_ms) const {
@@ -227,7 +316,8 @@ bool source_outbox::is_stuck(int64_t now_ms) const {
     auto hangs = tried && tried->in_flight && is_late && !event.ticket;
     // After a long run of bad events, the window needs newer ones as probes.
     return !event.stream
-           && (hangs || (tried && tried->has_failed()) || sink.seems_down());
+           && (hangs || (tried && tried->has_failed())
+               || without_room_.contains(offset) || sink.seems_down());
   });
 }
 
@@ -268,18 +358,41 @@ std::vector<uint64_t> source_outbox::park(source_marks& marks, uint64_t step) {
   return tickets;
 }
 
+std::string failed_value(const outgoing_event& event) {
+  std::string value;
+  storage::put_varint(value, static_cast<uint64_t>(event.since_ms));
+  value += failed_tag;
+  storage::put_string(value, to_fields(*event.trouble));
+  value += event.record.records();
+  return value;
+}
+
+std::optional<outgoing_event> stored_event(const std::string& mark,
+                                           std::string_view value) {
+  storage::byte_reader in{value};
+  outgoing_event event{.record = {},
+                       .since_ms = static_cast<int64_t>(in.varint()),
+                       .held_by = outgoing_event::holder::position,
+                       .mark = mark};
+  if (is_failed_mark(mark)) {
+    event.trouble = std::make_shared<failed_event>();
+    if (in.take(failed_tag.size()) != failed_tag
+        || !from_fields(in.string(), *event.trouble))
+      return {};
+  }
+  auto bytes = std::make_shared<const std::string>(in.rest());
+  auto record = event_batch::open(bytes, /*position=*/0, /*count=*/1);
+  if (!record)
+    return {};
+  event.record = std::move(*record);
+  return event;
+}
+
 std::vector<outgoing_event> stored_events(const source_marks& parked) {
   std::vector<outgoing_event> events;
-  for (const auto& [mark, value] : parked) {
-    storage::byte_reader in{value};
-    auto since_ms = static_cast<int64_t>(in.varint());
-    auto bytes = std::make_shared<const std::string>(in.rest());
-    if (auto record = event_batch::open(bytes, /*position=*/0, /*count=*/1))
-      events.push_back({.record = std::move(*record),
-                        .since_ms = since_ms,
-                        .held_by = outgoing_event::holder::position,
-                        .mark = mark});
-  }
+  for (const auto& [mark, value] : parked)
+    if (auto event = stored_event(mark, value))
+      events.push_back(std::move(*event));
   return events;
 }
 

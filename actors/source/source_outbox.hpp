@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/base/protocol/inquiry.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/subscription/backlog_watch.hpp"
 #include "actors/subscription/delivery_window.hpp"
@@ -37,7 +38,7 @@ struct outgoing_event {
   enum class holder : uint8_t {
     batch,    ///< Its reader or webhook waits for it.
     reader,   ///< Its reader goes on, and settles it later.
-    position, ///< It is parked, and stored as `mark`.
+    position, ///< It is parked or is being resent, and is stored as `mark`.
     origin,   ///< It is parked, and its origin will send it again.
   };
 
@@ -49,6 +50,10 @@ struct outgoing_event {
   std::optional<uint64_t> ticket = {};
   std::shared_ptr<source_reader> settler = {}; ///< Set if there is a ticket.
   std::string mark = {};
+  /// Its offset and its failed attempts, if there were any. It has no names.
+  std::shared_ptr<failed_event> trouble = {};
+  bool origin_keeps = false; ///< As in `source_event`.
+  bool is_forgotten = false; ///< It gets no further attempt.
 };
 
 /// Holds the events that a source sends one by one, and feeds them to a
@@ -70,8 +75,11 @@ public:
 
   // -- attempts
 
-  /// Drops the untried events that their origin has taken back.
+  /// Drops forgotten events, and untried ones that their origin has taken back.
   delivery_step next(int64_t now_ms);
+  /// Whether the answer to this attempt still counts: see `give_up`.
+  bool is_open(const delivery_step& step) const;
+  outgoing_event& event_at(log_offset at) { return events_.at(at).event; }
   const event_batch& record_of(const delivery_step& step) const {
     return events_.at(step.offset).event.record;
   }
@@ -86,6 +94,30 @@ public:
   /// keeps killing members of a group, this returns a failure for `on_outcome`.
   std::optional<delivery_outcome>
   on_obstacle(const delivery_step& step, const failure& why, int64_t now_ms);
+
+  // -- failed events
+
+  /// Whether `on_outcome` might give the event up.
+  bool may_be_last(const delivery_step& step,
+                   const delivery_outcome& outcome) const;
+  /// Ends an attempt instead of `on_outcome`, because the list of failed events
+  /// is full. The event stays, and is retried slowly.
+  void wait_for_room(const delivery_step& step, int64_t now_ms);
+  bool waits_for_room() const { return !without_room_.empty(); }
+  /// Makes the next attempts of a few such events due.
+  void offer_room();
+
+  /// Returns the retrying events by the offsets that users see.
+  std::map<uint64_t, log_offset> retrying() const;
+  void try_now(log_offset at) { window_.try_now(at); }
+  void try_all_now(std::span<const log_offset> all, int64_t now_ms) {
+    window_.try_all_now(all, now_ms);
+  }
+  /// Does what follows the last attempt of a retrying event. It ignores an
+  /// attempt that is still open.
+  attempt_result give_up(log_offset at, int64_t now_ms);
+  /// Stops resending the failed events from offset `first` up to `end`.
+  void forget(uint64_t first, uint64_t end, int64_t now_ms);
 
   // -- parking events
 
@@ -116,6 +148,7 @@ private:
   struct entry {
     outgoing_event event;
     uint64_t delivered_before = 0; ///< The window's count when it was added.
+    delivery_step attempt = {};    ///< The newest one.
   };
 
   void feed_window();
@@ -128,6 +161,7 @@ private:
   std::map<log_offset, entry> events_; ///< Numbered as they were added.
   log_offset end_;
   std::set<log_offset> batch_;
+  std::set<log_offset> without_room_; ///< See `wait_for_room`.
   int64_t grace_end_ms_ = 0;
   size_t parked_bytes_ = 0;
 
@@ -138,8 +172,16 @@ private:
   int64_t sink_failed_ms_ = 0;
 };
 
-/// Returns the events that `park` has stored, the oldest first. It leaves
-/// out what it cannot read.
+/// Returns the value of the mark that stores a failed event.
+/// @pre it has a `trouble`
+std::string failed_value(const outgoing_event& event);
+
+/// Reads a parked or failed event from its mark.
+std::optional<outgoing_event> stored_event(const std::string& mark,
+                                           std::string_view value);
+
+/// Returns the parked and the failed events, the oldest first. It leaves out
+/// what it cannot read.
 std::vector<outgoing_event> stored_events(const source_marks& parked);
 
 /// Returns a reader that emits stored events, and removes them from the

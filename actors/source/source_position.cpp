@@ -37,6 +37,15 @@ std::string parked_mark(uint64_t step, uint16_t index) {
   return name;
 }
 
+std::string failed_mark(uint64_t offset) {
+  // No batch has so many events that a parked one could get this index.
+  return parked_mark(offset, UINT16_MAX);
+}
+
+bool is_failed_mark(std::string_view name) {
+  return name.starts_with('\0') && name.ends_with("\xff\xff");
+}
+
 std::string changes_row(std::string_view uid) {
   return "changes/" + std::string{uid};
 }
@@ -67,6 +76,11 @@ source_marks& source_position::marks_with(std::string_view name) {
 
 void source_position::apply(const source_marks& update) {
   for (const auto& [name, value] : update) {
+    if (is_failed_mark(name)) {
+      auto old = mark_value(parked_, name);
+      failed_ = failed_ + (value.empty() ? 0 : 1) - (old.empty() ? 0 : 1);
+      failed_bytes_ = failed_bytes_ + value.size() - old.size();
+    }
     if (value.empty())
       marks_with(name).erase(name);
     else
@@ -156,7 +170,7 @@ void source_position::remember(const std::vector<uint64_t>& events) {
   delivered_.insert(delivered_.end(), events.begin(), events.end());
   if (delivered_.size() > delivered_max)
     delivered_.erase(delivered_.begin(), delivered_.end() - delivered_max);
-  has_new_hashes_ = has_new_hashes_ || !events.empty();
+  is_whole_due_ = is_whole_due_ || !events.empty();
 }
 
 bool source_position::remembers(uint64_t event) const {
@@ -174,17 +188,17 @@ bool source_position::forget_one(uint64_t event) {
   if (found == delivered_.end())
     return false;
   delivered_.erase(found);
-  has_new_hashes_ = true;
+  is_whole_due_ = true;
   return true;
 }
 
 void source_position::forget_all() {
-  has_new_hashes_ = has_new_hashes_ || remembers_any();
+  is_whole_due_ = is_whole_due_ || remembers_any();
   delivered_.clear();
 }
 
 source_position::write source_position::next_write(bool allows_changes) {
-  if (std::exchange(has_new_hashes_, false))
+  if (std::exchange(is_whole_due_, false))
     needs_whole_ = true;
   if (allows_changes && !needs_whole_ && is_large()
       && changes_bytes_ < whole_bytes_)

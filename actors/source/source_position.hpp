@@ -14,6 +14,15 @@
 #include "actors/source/plan.hpp"
 #include "storage/model/units.hpp"
 
+namespace eventd::limits {
+
+/// The most failed events in the position of a source, and their bytes. The
+/// last one may exceed the bytes. Further events are retried instead.
+inline constexpr size_t source_failed_events_max = 10'000;
+inline constexpr size_t source_failed_bytes_max = size_t{8} << 20;
+
+} // namespace eventd::limits
+
 namespace eventd::actors {
 
 /// The channel that has the newest events of a source.
@@ -45,9 +54,15 @@ public:
   explicit source_position(std::string_view whole = {});
 
   const source_marks& marks() const { return marks_; }
-  /// Returns the marks that hold events: see `parked_mark`. No reader sees
-  /// them.
+  /// Returns the marks that hold events: see `parked_mark` and `failed_mark`.
+  /// No reader sees them.
   const source_marks& parked() const { return parked_; }
+  /// Returns how many of those events are failed ones.
+  size_t failed() const { return failed_; }
+  bool has_room_for_failed() const {
+    return failed_ < limits::source_failed_events_max
+           && failed_bytes_ < limits::source_failed_bytes_max;
+  }
   const sink_place& sink() const { return sink_; }
   uint64_t step() const { return step_; }
   /// Returns the `metadata.generation` of the source that has written it.
@@ -68,6 +83,8 @@ public:
   uint64_t last_batch() const { return last_batch_; }
   /// Applies the new marks as the next step.
   void advance(const source_marks& update);
+  /// Takes a step that changes nothing, and returns its number.
+  uint64_t take_step() { return ++step_; }
   void reach(log_offset at) { sink_.at = at; }
 
   // A URL gets a batch one event at a time, but only the whole batch has marks.
@@ -93,7 +110,9 @@ public:
   void stored(uint64_t step);
   bool is_large() const { return whole_bytes_ > small_bytes_max; }
   /// Whether something has changed that only the whole form can hold.
-  bool needs_whole() const { return needs_whole_ || has_new_hashes_; }
+  bool needs_whole() const { return needs_whole_ || is_whole_due_; }
+  /// Makes the next write a whole one.
+  void require_whole() { is_whole_due_ = true; }
 
 private:
   source_marks& marks_with(std::string_view name);
@@ -103,6 +122,8 @@ private:
 
   source_marks marks_;
   source_marks parked_;
+  size_t failed_ = 0;
+  size_t failed_bytes_ = 0;
   sink_place sink_;
   uint64_t generation_ = 0;
   uint64_t step_ = 0;
@@ -113,7 +134,7 @@ private:
   uint64_t last_batch_ = 0;
 
   bool needs_whole_ = false;
-  bool has_new_hashes_ = false; ///< Since the last write began.
+  bool is_whole_due_ = false; ///< A need since the last write began.
   uint64_t whole_step_ = 0; ///< The step of the last durable whole position.
   size_t whole_bytes_ = 0;
   size_t changes_bytes_ = 0; ///< The size of all changes written since then.
@@ -124,6 +145,11 @@ private:
 /// Returns the name of the mark for an event that this step parks. Such names
 /// sort by age.
 std::string parked_mark(uint64_t step, uint16_t index);
+
+/// Returns the name of the mark for a failed event. A source has no log, so the
+/// event's offset is the step at which its first attempt failed.
+std::string failed_mark(uint64_t offset);
+bool is_failed_mark(std::string_view name);
 
 /// Returns the name of the cursor row for the changes of this source. The row
 /// for the whole position is named by the uid alone.

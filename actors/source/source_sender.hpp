@@ -7,6 +7,7 @@
 #include "actors/base/errors/http_status.hpp"
 #include "actors/base/text/debug_log.hpp"
 #include "actors/base/text/utf8.hpp"
+#include "actors/source/failed_events.hpp"
 #include "actors/source/source_payload.hpp"
 #include "actors/source/source_reporter.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -23,8 +24,9 @@ public:
   /// Calls `on_answer` after every attempt. After an event's last attempt, it
   /// calls `on_finished` first.
   source_sender(source_env& env, source_reporter& reporter, sink_health& sink,
-                event_handler on_finished, std::function<void()> on_answer)
-    : env_(env), reporter_(reporter), sink_(sink),
+                source_position& position, event_handler on_finished,
+                std::function<void()> on_answer)
+    : env_(env), reporter_(reporter), sink_(sink), position_(position),
       on_finished_(std::move(on_finished)), on_answer_(std::move(on_answer)) {}
 
   /// Returns null while the source is idle, which saves memory.
@@ -60,8 +62,14 @@ public:
       auto stream = is_batch ? event.stream : std::nullopt;
       if (payload.is_too_large) // A log gets all events in their order.
         stream = 0;
-      add({payload.batch.slice(i, i + 1), payload.since_ms, held_by,
-           hash_of_event(event), stream, event.ticket, payload.settler});
+      add({.record = payload.batch.slice(i, i + 1),
+           .since_ms = payload.since_ms,
+           .held_by = held_by,
+           .hash = hash_of_event(event),
+           .stream = stream,
+           .ticket = event.ticket,
+           .settler = payload.settler,
+           .origin_keeps = event.origin_keeps});
     }
     payload.events.clear();
   }
@@ -86,6 +94,8 @@ public:
   }
 
   void send_due() {
+    if (outbox_->waits_for_room() && position_.has_room_for_failed())
+      outbox_->offer_room();
     auto step = outbox_->next(env_.now_ms());
     while (step.what == delivery_step::kind::send) {
       attempt(step);
@@ -95,12 +105,12 @@ public:
       env_.wake_at(step.until_ms);
   }
 
-  result<void> may_park(const source_position& position) const {
+  result<void> may_park() const {
     EVENTD_ASSERT(outbox_ && outbox_->has_batch());
     // The sender would get a success for an event that the sink may yet refuse.
     if (order_.senders_retry)
       return failure{ec::overloaded, "a sender waits for the sink's answer"};
-    if (!outbox_->has_room(position.remembered(), env_.now_ms()))
+    if (!outbox_->has_room(position_.remembered(), env_.now_ms()))
       return failure{ec::overloaded, "too many events are waiting for a retry"};
     // An older node that took the source over would lose the events.
     return env_.wiring().members.all_speak(feature::parked_events,
@@ -109,24 +119,98 @@ public:
 
   /// Advances the position by the marks of the batch and its unfinished events.
   /// Returns the tickets to settle once the position is durable.
-  std::vector<uint64_t> park(source_marks& marks, source_position& position) {
-    auto tickets = outbox_->park(marks, position.step() + 1);
-    position.advance(marks);
+  std::vector<uint64_t> park(source_marks& marks) {
+    auto tickets = outbox_->park(marks, position_.step() + 1);
+    position_.advance(marks);
     return tickets;
   }
 
-  subscription_status backlog(const source_position& position) const {
+  subscription_status backlog() const {
     if (size() == 0)
       return {};
     auto status = outbox_->status(env_.now_ms(), env_.wall_ms());
     auto& oldest = status.oldest;
     if (oldest.block == wait_block::none && outbox_->is_stuck(env_.now_ms()))
-      if (auto allowed = may_park(position); !allowed) {
+      if (auto allowed = may_park(); !allowed) {
         oldest.block = wait_block::limit;
         oldest.message
           += "; the source reads no further, because " + allowed.error().detail;
       }
     return status;
+  }
+
+  // -- failed and retrying events
+
+  /// Whether the source lists this event as failed if it is given up.
+  bool keeps(const outgoing_event& event) const {
+    if (is_failed_mark(event.mark))
+      return !event.is_forgotten;
+    return order_.keeps_failed && !order_.senders_retry && !event.origin_keeps;
+  }
+
+  /// Whether refused events are retried only because the list is full.
+  bool lacks_room() const {
+    return outbox_ && outbox_->waits_for_room()
+           && !position_.has_room_for_failed();
+  }
+
+  inquiry_answer list_retrying(const inquiry_request& request) const {
+    inquiry_answer answer;
+    auto limit = std::min<uint64_t>(request.limit, inquiry_events_max);
+    for (const auto& [offset, at] : retrying()) {
+      ++answer.total;
+      if (offset < request.first || offset >= request.end
+          || answer.events.size() == limit)
+        continue;
+      const auto& tracked = *outbox_->window().find(at);
+      auto& item = answer.events.emplace_back(item_of(outbox_->event_at(at)));
+      item.cause.is_dead_letter = tracked.leg == delivery_leg::dead_letter;
+      auto wait_ms = outbox_->window().next_attempt_ms(tracked) - env_.now_ms();
+      if (!tracked.in_flight)
+        item.next_ms = env_.wall_ms() + std::max<int64_t>(wait_ms, 0);
+    }
+    return answer;
+  }
+
+  /// Ends the backoff of the events whose last attempt was in this period.
+  /// Returns their number.
+  size_t try_all_now(int64_t since_ms, int64_t until_ms) {
+    std::vector<log_offset> chosen;
+    for (const auto& [offset, at] : retrying())
+      if (auto at_ms = outbox_->event_at(at).trouble->at_ms;
+          at_ms >= since_ms && at_ms <= until_ms)
+        chosen.push_back(at);
+    if (!chosen.empty())
+      outbox_->try_all_now(chosen, env_.now_ms());
+    return chosen.size();
+  }
+
+  /// Retries or gives up one event now. Returns false if it is not retrying.
+  /// @errors `ec::conflict` if the list of failed events is full
+  result<bool> change_retrying(uint64_t offset, bool gives_up) {
+    auto all = retrying();
+    auto found = all.find(offset);
+    if (found == all.end())
+      return false;
+    if (!gives_up) {
+      outbox_->try_now(found->second);
+      return true;
+    }
+    if (order_.dead_letter_uri.empty()
+        && !fits(outbox_->event_at(found->second)))
+      return failure{ec::conflict, "the list of failed events is full; resend "
+                                   "or forget some of them first"};
+    if (auto [fate, event] = outbox_->give_up(found->second, env_.now_ms());
+        fate == event_fate::given_up) {
+      reporter_.count_refused();
+      on_finished_(event, /*has_arrived=*/false, /*status=*/503);
+    }
+    return true;
+  }
+
+  void forget(uint64_t first, uint64_t end) {
+    if (outbox_)
+      outbox_->forget(first, end, env_.now_ms());
   }
 
   /// Looks the log up each time, because it may have been replaced.
@@ -142,10 +226,20 @@ public:
   }
 
 private:
+  std::map<uint64_t, log_offset> retrying() const {
+    return outbox_ ? outbox_->retrying() : std::map<uint64_t, log_offset>{};
+  }
+
+  /// Whether the event can be given up without a loss that nobody has chosen.
+  bool fits(const outgoing_event& event) const {
+    return !keeps(event) || is_failed_mark(event.mark)
+           || position_.has_room_for_failed();
+  }
+
   void attempt(const delivery_step& step) {
     std::weak_ptr<source_outbox> own = outbox_;
     auto answered = [this, own, step](const delivery_outcome& outcome) {
-      if (own.expired())
+      if (own.expired() || !outbox_->is_open(step))
         return;
       on_outcome(step, outcome);
       on_answer_();
@@ -173,7 +267,7 @@ private:
         [this, own, step, span](const caf::error& error) {
           if (span) // The event was not sent.
             span->discard();
-          if (own.expired())
+          if (own.expired() || !outbox_->is_open(step))
             return;
           auto why = from_caf(error);
           EVENTD_DEBUG("{} {}/{}: an event waits: {}", order_.kind,
@@ -223,15 +317,14 @@ private:
   }
 
   void on_outcome(const delivery_step& step, const delivery_outcome& outcome) {
-    if (outcome.status / 100 != 2)
-      EVENTD_DEBUG("{} {}/{}: attempt {} failed: {}", order_.kind,
-                   order_.namespace_name, order_.name, step.attempt,
-                   describe_for_log(step.leg == delivery_leg::dead_letter
-                                      ? order_.dead_letter_uri
-                                      : order_.sink_uri,
-                                    outcome));
     if (has_private_error(outcome))
       reporter_.note_private_error();
+    if (outcome.status / 100 != 2) {
+      note_trouble(step, outcome);
+      if (!fits(outbox_->event_at(step.offset))
+          && outbox_->may_be_last(step, outcome))
+        return wait_for_room(step, outcome);
+    }
     auto [fate, event] = outbox_->on_outcome(step, outcome, env_.now_ms());
     if (fate == event_fate::goes_on) {
       if (outbox_->window().at(step).leg == step.leg)
@@ -251,6 +344,32 @@ private:
     }
     on_finished_(event, fate != event_fate::given_up, outcome.status);
     reporter_.report_soon();
+  }
+
+  void note_trouble(const delivery_step& step,
+                    const delivery_outcome& outcome) {
+    auto is_dead_letter = step.leg == delivery_leg::dead_letter;
+    const auto& url = is_dead_letter ? order_.dead_letter_uri : order_.sink_uri;
+    EVENTD_DEBUG("{} {}/{}: attempt {} failed: {}", order_.kind,
+                 order_.namespace_name, order_.name, step.attempt,
+                 describe_for_log(url, outcome));
+    auto& trouble = outbox_->event_at(step.offset).trouble;
+    if (!trouble) {
+      trouble = std::make_shared<failed_event>();
+      trouble->offset = position_.take_step();
+    }
+    // The list shows why the event went to that sink, not why the sink fails.
+    if (!is_dead_letter || ends_loop(outcome))
+      add_failure(*trouble, url, outcome, env_.wall_ms());
+  }
+
+  void wait_for_room(const delivery_step& step,
+                     const delivery_outcome& outcome) {
+    outbox_->wait_for_room(step, env_.now_ms());
+    sink_.count_refusal(outcome.error);
+    reporter_.log_rarely("its list of failed events is full, so it retries the "
+                         "events that its sink refuses");
+    reporter_.note_failure(sink_.problem());
   }
 
   void note_refusal(std::string_view id, const std::string& why) {
@@ -275,6 +394,7 @@ private:
   const source_order& order_ = env_.order();
   source_reporter& reporter_;
   sink_health& sink_;
+  source_position& position_;
   event_handler on_finished_;
   std::function<void()> on_answer_;
   std::shared_ptr<source_outbox> outbox_;

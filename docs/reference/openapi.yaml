@@ -832,7 +832,7 @@ paths:
   /v1/namespaces/{namespace}/{resource}/{name}/failed:
     parameters:
       - $ref: "#/components/parameters/Namespace"
-      - $ref: "#/components/parameters/SubscriptionResource"
+      - $ref: "#/components/parameters/FailedResource"
       - $ref: "#/components/parameters/Name"
     get:
       tags:
@@ -893,7 +893,8 @@ paths:
       operationId: dropFailedEvents
       summary: Forget failed events, or give up a retrying one
       description: |-
-        `state=failed` takes failed events off the list. They stay in their channel.
+        `state=failed` takes failed events off the list. They stay in their channel, but those of a
+        source are deleted.
         `state=retrying` gives up the event at `offset`, so that it becomes a failed one.
 
         With an `offset` but no `state`, the event's state decides. A repeated request then
@@ -921,7 +922,7 @@ paths:
   /v1/namespaces/{namespace}/{resource}/{name}/failed/retry:
     parameters:
       - $ref: "#/components/parameters/Namespace"
-      - $ref: "#/components/parameters/SubscriptionResource"
+      - $ref: "#/components/parameters/FailedResource"
       - $ref: "#/components/parameters/Name"
     post:
       tags:
@@ -3130,6 +3131,13 @@ components:
       description: The plural of the kind.
       schema:
         $ref: "#/components/schemas/SubscriptionResource"
+    FailedResource:
+      name: resource
+      in: path
+      required: true
+      description: The plural of the kind.
+      schema:
+        $ref: "#/components/schemas/FailedResource"
     ReplayableResource:
       name: resource
       in: path
@@ -3983,6 +3991,23 @@ components:
         - subscriptions
         - triggers
         - replays
+    FailedResource:
+      type: string
+      description: The kinds that list their failed events.
+      enum:
+        - subscriptions
+        - triggers
+        - replays
+        - apiserversources
+        - cronjobsources
+        - filesources
+        - gcppubsubsources
+        - githubsources
+        - kafkasources
+        - kuberneteseventsources
+        - pingsources
+        - rabbitmqsources
+        - webhooksources
     ReplayableResource:
       type: string
       description: The kinds that a replay can go through.

@@ -46,7 +46,7 @@ result<json::value> events_of(discovery& kinds, tools::http_client& server,
   return fetch_all(server, {.kind = *event, .ns = ns, .fields = fields});
 }
 
-/// Returns a table of the first failures of a Subscription, Trigger or Replay.
+/// Returns a table of the first failures of a subscription or source.
 /// Its status lacks the subscriber's answers, because they may quote events.
 std::string failures_of(tools::http_client& server, const kind& of,
                         const json::value& object) {
@@ -54,7 +54,7 @@ std::string failures_of(tools::http_client& server, const kind& of,
               + '/' + of.plural + '/' + text_at(object, {"metadata", "name"})
               + "/failed?limit=3";
   // Only the kinds that list their failures have this field.
-  if (!find_at(object, {"status", "eventd", "failedLacking"}))
+  if (!find_at(object, {"status", "eventd", "failed"}))
     return {};
   std::vector<table_row> rows{{"  OFFSET", "ID", "STATE", "ERROR", "ANSWER"}};
   for (auto [state, query] :

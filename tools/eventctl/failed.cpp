@@ -282,7 +282,8 @@ void add_failed_verb(tools::command parent, const globals& shared,
   command
     .add_option("NAME", &options->words,
                 "[NAMESPACE/]NAME of a Subscription, or else of a Trigger; "
-                "also trigger/NAME and replay/NAME")
+                "also trigger/NAME, replay/NAME, and a source such as "
+                "filesource/NAME")
     .required();
   command
     .add_option("--offset", &options->offset, "Only the event at this offset")
@@ -316,7 +317,8 @@ void add_failed_verb(tools::command parent, const globals& shared,
 constexpr auto failed_verbs = std::to_array<failed_verb>({
   {"list", "List the failed events, or the retrying ones",
    "  eventctl failed list billing -o wide\n"
-   "  eventctl failed list trigger/paid --retrying",
+   "  eventctl failed list trigger/paid --retrying\n"
+   "  eventctl failed list filesource/audit",
    list_failed},
   {"retry", "Send events now, to this subscriber only",
    "  eventctl failed retry billing               # all failed events\n"
@@ -328,7 +330,7 @@ constexpr auto failed_verbs = std::to_array<failed_verb>({
    retry_failed},
   {"give-up", "Stop retrying an event, so that it becomes a failed one",
    "  eventctl failed give-up billing --offset 7", give_up_event},
-  {"forget", "Take failed events off the list; they stay in their channel",
+  {"forget", "Take failed events off the list; a source then loses them",
    "  eventctl failed forget billing --offset 7\n"
    "  eventctl failed forget billing    # all failed events",
    forget_failed},

@@ -22,14 +22,18 @@ namespace {
 
 result<std::vector<tools::object_ref>>
 parse_owner(const globals& shared, const std::vector<std::string>& words) {
-  tools::name_kinds kinds{{"subscriptions", "triggers"}, {"replays"}};
+  tools::name_kinds kinds{{"subscriptions", "triggers"},
+                          {"replays", "apiserversources", "cronjobsources",
+                           "filesources", "gcppubsubsources", "githubsources",
+                           "kafkasources", "kuberneteseventsources",
+                           "pingsources", "rabbitmqsources", "webhooksources"}};
   if (words.size() == 2)
     kinds = {{tools::plural_of(words.front(), kinds)}};
   if (words.size() > 2 || kinds.implied.front().empty())
     return failure{
       ec::invalid_config,
-      "write [subscription|trigger|replay] [NAMESPACE/]NAME, as in "
-      "shop/billing or trigger shop/paid"};
+      "write [subscription|trigger|replay|KIND OF SOURCE] [NAMESPACE/]NAME, as "
+      "in shop/billing, trigger shop/paid or filesource shop/audit"};
   return tools::parse_name(words.back(), shared.scope.lenient(), kinds);
 }
 
@@ -123,7 +127,9 @@ result<list_owner> find_list_owner(const globals& shared,
       || candidates.back().has_kind)
     return found.error();
   return failure{ec::not_found, "there is no Subscription or Trigger "
-                                  + candidates.front().text()};
+                                  + candidates.front().text()
+                                  + "; for a source, write its kind too, as in "
+                                    "filesource/NAME"};
 }
 
 result<json::value> fetch_failed(tools::http_client& server,

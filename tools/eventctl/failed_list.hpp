@@ -11,8 +11,8 @@
 
 #include "tools/eventctl/globals.hpp"
 
-/// Finds the undelivered events of a Subscription, Trigger or Replay. Each is
-/// either retrying or failed. Threads: main. Blocking: while the server
+/// Finds the undelivered events of a Subscription, Trigger, Replay or source.
+/// Each is either retrying or failed. Threads: main. Blocking: while the server
 /// answers.
 namespace eventd::eventctl {
 

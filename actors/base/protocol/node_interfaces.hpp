@@ -9,7 +9,7 @@
 
 #include "actors/base/protocol/interfaces.hpp"
 
-/// The messages that only CONTROLLERs send, to their own node and to others.
+/// The messages that CONTROLLERs send, to their own node and to others.
 namespace eventd::actors {
 
 /// CONTROLLER, as the CONTROLLERs of all nodes see it.
@@ -20,6 +20,10 @@ using controller_node_actor = controller_actor::extend<
   // The number of the newest report, and the reports after the given number.
   caf::replies_to<atom::sources, uint64_t>::with<uint64_t,
                                                  std::vector<source_report>>,
+  // About the failed events of the source with this key, wherever it runs.
+  // Fails as SOURCE does, or: not_found, unreachable, peer_too_old.
+  caf::replies_to<atom::inquire, std::string,
+                  inquiry_request>::with<inquiry_answer>,
   // Answers once all that runs here knows the objects up to this version, and
   // the subscription with this uid, if there is one, has its place.
   // Fails: not_leader, not_ready, timeout.

@@ -267,6 +267,9 @@ controller_node_actor::behavior_type controller(controller_self self,
       return {x->core.source_reports.last(),
               x->core.source_reports.after(after)};
     },
+    [x](atom::inquire, const std::string& key, const inquiry_request& request) {
+      return x->sources.inquire(key, request);
+    },
     [x](atom::await, raft_index version, const std::string& uid) {
       return x->await_runners(version, uid);
     },

@@ -13,6 +13,7 @@
 #include "actors/base/text/debug_log.hpp"
 #include "actors/extensions/queue/hub.hpp"
 #include "actors/objects/registry/registry.hpp"
+#include "actors/source/source_position.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::actors {
@@ -74,6 +75,9 @@ private:
     const auto& kind = *object->kind;
     if (kind.role == kind_role::subscription)
       plan_backlog(object, backlog_fate::deleted);
+    if (kind.role == kind_role::source && !kind.read_workload)
+      jobs_.emplace_back(
+        object, [this](loss_notice& out) { return count_kept_events(out); });
     // An exclusive queue ends with its client, which is no loss.
     if (auto target = queues_.target_at(object->key);
         target && target->queue && target->queue.value().connection.empty()
@@ -318,6 +322,30 @@ private:
     else
       out.text
         += " has " + lost + ", which another subscriber of the flow now gets";
+    co_return {};
+  }
+
+  /// Reads the stored position, because the source may be unable to run.
+  term_task<> count_kept_events(loss_notice& out) const {
+    auto uid = uid_in(*out.object);
+    auto home = core_.replicas.at(core_.home_of(*out.object).value);
+    auto whole = co_await core_.request<std::string>(home, loss_count_timeout,
+                                                     atom::cursor_v, uid);
+    auto changes = co_await core_.request<std::string>(
+      home, loss_count_timeout, atom::cursor_v, changes_row(uid));
+    if (!whole || !changes)
+      co_return {};
+    source_position position{*whole};
+    position.catch_up(*changes);
+    auto failed = position.failed();
+    auto parked = position.parked().size() - failed;
+    out.text.clear();
+    if (parked + failed > 0)
+      out.text
+        = fmt::format("{} is deleted with {}{}{}", title_of(*out.object),
+                      parked > 0 ? with_plural(parked, "parked event") : "",
+                      parked > 0 && failed > 0 ? " and " : "",
+                      failed > 0 ? with_plural(failed, "failed event") : "");
     co_return {};
   }
 

@@ -281,6 +281,7 @@ void source_runner::order(child& x, const resource_kind& kind,
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
     made.overrides = manifest->overrides;
+    made.keeps_failed = manifest->keeps_failed;
     made.plan = std::move(*plan);
     x.order = std::move(made);
   }

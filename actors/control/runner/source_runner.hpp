@@ -44,6 +44,8 @@ public:
   void take(source_report report);
   caf::result<std::vector<source_report>> all_reports(bool of_all_nodes);
   caf::result<hook_response> hook(const std::string& key, hook_request request);
+  caf::result<inquiry_answer> inquire(const std::string& key,
+                                      const inquiry_request& request);
   /// Ends a source for good, and cleans up after it.
   void retire(const std::string& uid, std::function<void()> then);
   /// Stops all sources, because the node stops.

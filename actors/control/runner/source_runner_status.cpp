@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Finds sources on any node: for their webhooks, statistics and conditions.
+// Finds sources on any node: for their webhooks, failed events and status.
 
 #include <algorithm>
 #include <memory>
@@ -82,6 +82,44 @@ caf::result<hook_response> source_runner::hook(const std::string& key,
     .then([promise](
             const hook_response& answer) mutable { promise.deliver(answer); },
           [promise](const caf::error& why) mutable { promise.deliver(why); });
+  return promise;
+}
+
+caf::result<inquiry_answer>
+source_runner::inquire(const std::string& key, const inquiry_request& request) {
+  const auto* row = core.table.find_live(key);
+  auto document = document_in(row);
+  if (!document || !runs(row->object->kind))
+    return to_caf(failure{ec::not_found, "there is no such source"});
+  if (row->object->kind->read_workload)
+    return inquiry_answer{}; // A program sends its events.
+  auto uid = uids_.find(key);
+  const auto* here = uid == uids_.end() ? nullptr : &sources_.at(uid->second);
+  if (here && !here->order)
+    return to_caf(failure{ec::unreachable,
+                          "the source cannot start, and its status says why; "
+                          "it keeps its failed events until it does"});
+  auto node = node_of(*document);
+  auto is_here = here && here->actor;
+  if (!is_here
+      && (node == 0 || node == core.wiring.map->self()
+          || !core.wiring.forwarding.link))
+    return to_caf(failure{ec::not_ready, "the source is not running"});
+  auto promise = core.self->make_response_promise<inquiry_answer>();
+  auto answered = [promise](const inquiry_answer& answer) mutable {
+    promise.deliver(answer);
+  };
+  auto failed
+    = [promise](const caf::error& why) mutable { promise.deliver(why); };
+  call_address to{.node = node, .kind = call_target::controller};
+  if (is_here)
+    core.self->request(here->actor, caf::infinite, atom::inquire_v, request)
+      .then(answered, failed);
+  else
+    core.self
+      ->request(core.wiring.forwarding.link, caf::infinite, atom::call_v, to,
+                caf::make_message(atom::inquire_v, key, request))
+      .then(answered, failed);
   return promise;
 }
 

@@ -123,6 +123,7 @@ std::optional<emit_events> held_messages::emit(int64_t now_ms) {
     portion.events.push_back(
       std::exchange(next.event, {next.event.id, {}, {}}));
     portion.events.back().ticket = emitted_.size();
+    portion.events.back().origin_keeps = has_dead_letter_topic(next);
     next.event.digest = portion.events.back().digest;
     emitted_.push_back(std::move(next));
     waiting_.pop_front();

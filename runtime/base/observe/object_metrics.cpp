@@ -301,8 +301,11 @@ size_t source_metrics(metrics_page& out,
       sum += actors::number_at(by_reason, each.key());
     return sum;
   };
+  auto failed
+    = [](const report& x) { return actors::number_at(x.statistics, "failed"); };
   auto rank = [&](const report& x) {
-    return std::tuple{!is_up(x), x.failures > 0, refusals(x) > 0};
+    return std::tuple{!is_up(x), failed(x) > 0, x.failures > 0,
+                      refusals(x) > 0};
   };
   auto labels = [](const report& x) {
     return text_label("source", x.name) + ',' + text_label("kind", x.kind);
@@ -315,6 +318,9 @@ size_t source_metrics(metrics_page& out,
   rows.write("eventd_source_failures_total",
              "Failures of its origin or its sink since it was started.",
              &report::failures);
+  rows.write("eventd_source_failed_events",
+             "Events that it has given up, and keeps to be sent again.",
+             failed);
   rows.write("eventd_source_refused_requests_total",
              "Webhooks that it has refused since it was started.", refusals);
   return rows.left_out();

@@ -44,6 +44,8 @@ rule rule_for(const actors::resource_kind& kind,
     parts.push_back("/events");
   else if (kind.role == actors::kind_role::subscription)
     parts.insert(parts.end(), {"/pause", "/resume", "/seek"});
+  else if (kind.role == actors::kind_role::source)
+    parts.push_back("/failed");
   else if (kind.role == actors::kind_role::group)
     parts.insert(parts.end(), {"/members", "/calls"});
   else if (&kind == &actors::service_account_kind)

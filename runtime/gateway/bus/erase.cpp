@@ -40,6 +40,8 @@ constexpr uint64_t confirmation_timeout_s = 3;
 constexpr std::array beyond_reach{
   "copies that readers, other namespaces and subscribers have received; former "
   "subscribers are not listed",
+  "events that a source has parked or lists as failed; 'eventctl failed "
+  "forget' deletes the failed ones",
   "backups and disk snapshots from before a node's next reclaim",
   "matching events that are published from now on"};
 

@@ -3,6 +3,9 @@
 
 #include "runtime/gateway/bus/inquiries.hpp"
 
+#include <caf/actor_cast.hpp>
+#include <spdlog/fmt/fmt.h>
+
 #include "actors/base/protocol/partition.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "storage/model/calendar.hpp"
@@ -76,6 +79,28 @@ task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                    co_await on.asks().ask(on.shared().wiring.catalog,
                                           actors::atom::lookup_v, key));
   co_return co_await on.asks().ask(actor, actors::atom::inquire_v, request);
+}
+
+task<result<actors::inquiry_answer>>
+inquire_source(bus& on, std::string_view plural, std::string_view space,
+               std::string_view name, actors::inquiry_request request) {
+  using inquiry_actor = caf::typed_actor<
+    caf::replies_to<actors::atom::inquire, std::string,
+                    actors::inquiry_request>::with<actors::inquiry_answer>>;
+  auto controller = caf::actor_cast<inquiry_actor>(on.shared().wiring.sources);
+  std::string_view kind_name;
+  for (const auto* kind : actors::kinds()) {
+    if (kind->role != actors::kind_role::source || kind->plural != plural)
+      continue;
+    kind_name = kind->name;
+    auto answer = co_await on.asks().ask(controller, actors::atom::inquire_v,
+                                         kind->key(space, name), request);
+    if (answer || answer.error() != ec::not_found)
+      co_return answer;
+  }
+  co_return failure{ec::not_found,
+                    fmt::format("there is no {} '{}' in the namespace '{}'",
+                                kind_name, name, space)};
 }
 
 std::string url_view::operator()(std::string text) const {

@@ -11,7 +11,7 @@
 #include "actors/base/protocol/inquiry.hpp"
 #include "runtime/gateway/bus/bus.hpp"
 
-/// Requests to a SUBSCRIPTION, for seeks, failed events and traces.
+/// Requests to a SUBSCRIPTION or SOURCE, for seeks, failed events and traces.
 namespace eventd::runtime {
 
 /// One SUBSCRIPTION of a Subscription or Trigger.
@@ -41,6 +41,12 @@ result<size_t> choose_part(const std::vector<subscription_part>& parts,
 /// Asks the SUBSCRIPTION with this key once. It does not wait for a leader.
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                              actors::inquiry_request request);
+
+/// Asks a source once. It does not wait for a leader. Kinds in several API
+/// groups can have this plural, and the first source that exists answers.
+task<result<actors::inquiry_answer>>
+inquire_source(bus& on, std::string_view plural, std::string_view space,
+               std::string_view name, actors::inquiry_request request);
 
 /// The path of a subscriber's URL may be a secret. So a caller sees it only if
 /// it may read the object that has the URL.

@@ -266,7 +266,8 @@ private:
   task<> linger();
   result<void> reserve(size_t bytes, size_t body_bytes);
   bool is_for_source() const {
-    return routed_.row->kinds == route_kinds::sources;
+    return routed_.row->kinds == route_kinds::sources
+           && routed_.row->open_to == route_audience::everybody;
   }
   bool had_fold(std::string_view bytes);
   net::mutable_buffer make_room();

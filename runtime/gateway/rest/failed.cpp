@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lists the failed events of a subscription, sends them again, or drops them.
+// Lists, resends or drops the failed events of a subscription or source.
 
 #include <string>
 #include <vector>
@@ -119,13 +119,27 @@ result<void> check_reader(http_session& session,
   return session.caller()->check(action);
 }
 
-task<result<std::vector<failed_step>>>
-plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
+bool is_about_source(const http_session& session) {
+  return session.request().kind->role == actors::kind_role::source;
+}
+
+/// A source has one part, and its route has checked the caller.
+task<result<std::vector<subscription_part>>>
+find_asked_parts(http_session& session, inquiry_verb verb) {
+  if (is_about_source(session))
+    co_return std::vector<subscription_part>(1);
   std::string key{session.request().key};
   auto parts = co_await find_owner<std::vector<subscription_part>>(
     [&] { return find_parts(session.bus(), key); });
   if (verb == inquiry_verb::list && (parts || parts.error() == ec::not_found))
     EVENTD_CO_TRY(check_reader(session, parts));
+  co_return parts;
+}
+
+task<result<std::vector<failed_step>>>
+plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
+  std::string key{session.request().key};
+  auto parts = co_await find_asked_parts(session, verb);
   if (!parts)
     co_return parts.error();
   EVENTD_CO_ASSIGN(auto chosen, choose_part(*parts, query.partition,
@@ -160,10 +174,14 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   co_return steps;
 }
 
-task<result<actors::inquiry_answer>> take_step(bus& on,
+task<result<actors::inquiry_answer>> take_step(http_session& session,
                                                const failed_step& step) {
-  co_return co_await find_owner<actors::inquiry_answer>(
-    [&] { return inquire(on, step.key, step.what); });
+  co_return co_await find_owner<actors::inquiry_answer>([&] {
+    if (const auto& asked = session.request(); is_about_source(session))
+      return inquire_source(session.bus(), asked.resource, asked.namespace_name,
+                            asked.name, step.what);
+    return inquire(session.bus(), step.key, step.what);
+  });
 }
 
 boost::json::object in_partition(boost::json::object item,
@@ -214,7 +232,7 @@ task<result<boost::json::object>> list_failed(http_session& session,
       step.what.limit = rest.empty() ? room + 1 : 0;
       found = actors::inquiry_answer{}; // A slow client must not pin events.
       EVENTD_CO_TRY(co_await items.make_room(step.what.limit));
-      found = co_await take_step(session.bus(), step);
+      found = co_await take_step(session, step);
       if (!found)
         co_return found.error();
       for (const auto& event : found->events) {
@@ -255,7 +273,7 @@ task<result<std::string>> change_failed(http_session& session,
                                         std::optional<uint64_t> offset) {
   actors::inquiry_answer all;
   for (const auto& step : steps) {
-    auto done = co_await take_step(session.bus(), step);
+    auto done = co_await take_step(session, step);
     if (!done) {
       failure why = done.error();
       if (&step != &steps.front())
@@ -270,16 +288,21 @@ task<result<std::string>> change_failed(http_session& session,
   if (offset && all.changed == 0)
     co_return not_changed(steps.front().what, all.removed > 0);
   auto drops = steps.front().what.verb == inquiry_verb::drop;
+  const auto& asked = session.request();
+  auto owner = is_about_source(session)
+                 ? fmt::format("{} {}/{}", asked.kind->name,
+                               asked.namespace_name, asked.name)
+                 : fmt::format("subscription {}", asked.key);
   boost::json::object answer;
   if (all.state == actors::event_state::retrying) {
     answer["state"] = "waiting";
-    spdlog::info("subscription {}: {} {} on request", session.request().key,
+    spdlog::info("{}: {} {} on request", owner,
                  offset ? fmt::format("the event at offset {} is", *offset)
                         : fmt::format("{} retrying events are", all.changed),
                  drops ? "given up" : "tried now");
   } else {
-    spdlog::info("subscription {}: {} failed events {}", session.request().key,
-                 all.changed, drops ? "were dropped" : "are sent again");
+    spdlog::info("{}: {} failed events {}", owner, all.changed,
+                 drops ? "were dropped" : "are sent again");
   }
   answer[drops ? "dropped" : "retried"] = all.changed;
   if (!drops)

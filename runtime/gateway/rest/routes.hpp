@@ -85,6 +85,10 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
                           route_kinds::subscriptions, "seek"}),
   {"/v1/namespaces/{namespace}/{resource}/{name}/failed/retry", "POST",
    handle_failed, route_kinds::subscriptions, "seek"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/failed", "GET, DELETE",
+   handle_failed, route_kinds::sources, "failed"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/failed/retry", "POST",
+   handle_failed, route_kinds::sources, "failed"},
   for_identified_readers(
     {"/v1/namespaces/{namespace}/{resource}/{name}/replays", "GET, POST",
      handle_replays, route_kinds::subscriptions, "seek"}),

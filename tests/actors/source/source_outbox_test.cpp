@@ -191,7 +191,7 @@ TEST_CASE_METHOD(bad_event_fixture,
 }
 
 TEST_CASE_METHOD(bad_event_fixture,
-                 "a 410 drops one event, and an idle source does not wake",
+                 "a 410 refuses one event, and an idle source does not wake",
                  "[source][outbox]") {
   bad_status = 410;
   auto source = start(counter_plan(3));

@@ -114,12 +114,16 @@ const claims = [
     has(await origin.confirmed(), (n) => n <= 0);
   }],
 
-  ['a refused message is counted, and holds up no other', {}, async (at, origin) => {
-    const sink = await connect(origin, refusingOne(at));
+  ['a refused message holds up no other, and can be sent again', {}, async (at, origin) => {
+    let refused = 1;
+    const sink = await connect(origin, urlSink(at, (n) => n === refused ? 400 : 204));
     await origin.write(texts(4));
-    await origin.shows({ events: 3, refused: 1, lastError: /refused/ });
+    await origin.shows({ events: 3, refused: 1, failed: 1, lastError: /refused/ });
     await until(origin.confirmed, 4);
     has(sorted(sink.got), range(4));
+    refused = undefined;
+    has(await at.http('POST', `${origin.kind.toLowerCase()}s/s/failed/retry`), { status: 202, body: { retried: 1 } });
+    await getsOnce(sink, range(4));
   }],
 
   ['a refused message becomes a dead letter of the server', { needs: 'deadLetters' }, async (at, origin) => {
@@ -127,6 +131,8 @@ const claims = [
     await origin.write(texts(4));
     await until(origin.deadLetters, texts(1, 1));
     await getsOnce(sink, [0, 2, 3]);
+    // RabbitMQ does not tell a consumer whether its queue dead-letters.
+    await origin.shows({ failed: origin.kind === 'RabbitmqSource' ? 1 : 0 });
   }],
 
   ['what a dead letter sink has taken is confirmed', { needs: 'delivery' }, async (at, origin) => {
@@ -208,7 +214,7 @@ for (const [name, { kind, skip, start, lacks, slow, open }] of Object.entries(or
       const at = alone ? await shared.alone([]) : shared;
       const shows = (eventd) => at.reaches(kind, 's', { Ready: true, eventd });
       const fails = () => at.reaches(kind, 's', { Ready: (x) => x !== true });
-      await body(at, { ...await open(at, server), shows, fails });
+      await body(at, { ...await open(at, server), kind, shows, fails });
     }, { ...options, skip: options.skip || [needs].flat().map((x) => lacks[x]).find(Boolean) });
   }
 }

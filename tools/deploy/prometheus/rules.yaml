@@ -274,6 +274,14 @@ groups:
       summary: >-
         {{ $labels.kind }} {{ $labels.source }} is down. See its status for the
         reason.
+  - alert: EventdSourceFailedEvents
+    expr: sum by (job, source, kind) (eventd_source_failed_events) > 0
+    for: 15m
+    labels: {severity: info}
+    annotations:
+      summary: >-
+        {{ $labels.kind }} {{ $labels.source }} has failed events. List them with
+        eventctl failed list, then retry or forget them.
   - alert: EventdSourceRefusesAll
     expr: >-
       sum by (job, source, kind)

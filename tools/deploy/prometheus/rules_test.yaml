@@ -307,6 +307,19 @@ tests:
           See its status for the last error. Use EXISTS or TRY.
 - interval: 1m
   input_series:
+  - {series: 'eventd_source_failed_events{job="eventd",instance="a",source="shop/bad",kind="FileSource"}', values: 2x40}
+  - {series: 'eventd_source_failed_events{job="eventd",instance="a",source="shop/good",kind="FileSource"}', values: 0x40}
+  alert_rule_test:
+  - alertname: EventdSourceFailedEvents
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: info, job: eventd, source: shop/bad, kind: FileSource}
+      exp_annotations:
+        summary: >-
+          FileSource shop/bad has failed events. List them with eventctl failed
+          list, then retry or forget them.
+- interval: 1m
+  input_series:
   - {series: 'eventd_subscription_failed_events{job="eventd",instance="a",subscription="shop/bad"}', values: 2x40}
   - {series: 'eventd_subscription_failed_events{job="eventd",instance="a",subscription="shop/good"}', values: 0x40}
   alert_rule_test:

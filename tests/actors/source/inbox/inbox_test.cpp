@@ -1,11 +1,14 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <catch2/generators/catch_generators.hpp>
+
 #include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
 #include "storage/model/base64.hpp"
 #include "tests/actors/kind/admission.hpp"
 #include "tests/actors/source/source_fixture.hpp"
+#include "tests/fixtures/inquiry.hpp"
 
 namespace eventd::tests::source_fakes {
 
@@ -191,8 +194,8 @@ TEST_CASE_METHOD(inbox_fixture,
 }
 
 TEST_CASE_METHOD(inbox_fixture,
-                 "a log in an engine gets no position, and loses only the "
-                 "event that is too large",
+                 "a log in an engine gets no position, and only the event "
+                 "that is too large fails",
                  "[source][inbox]") {
   order.engine_log = std::exchange(order.channel, {});
   world->pages = {page_of({"a1", "b1", "c1"}), page_of({"a2", "b2"})};
@@ -204,7 +207,37 @@ TEST_CASE_METHOD(inbox_fixture,
   CHECK(due() == strings{"-a1", "b1", "c1", "a2", "b2"});
   REQUIRE(world->stored.size() == 3);
   CHECK_FALSE(position_in(world->stored[2][1], order.uid).has_value());
-  CHECK(number_at(world->report.statistics, "refused") == 1);
+  CHECK(number_at(world->report.statistics, "failed") == 1);
+  auto retry = inquire<inquiry_answer>(
+    system, x, atom::inquire_v,
+    inquiry_request{inquiry_verb::retry, 0, UINT64_MAX});
+  pass_seconds(2);
+  CHECK(retry.value().changed == 1);
+  CHECK(ids() == strings{"b1", "c1", "a2", "b2", "a1"});
+  CHECK(number_at(world->report.statistics, "failed") == 0);
+  end(x);
+}
+
+TEST_CASE_METHOD(inbox_fixture,
+                 "the engine hears of a refused message only when the position "
+                 "has it",
+                 "[source][inbox]") {
+  use_url();
+  inbox_order plan;
+  plan.are_independent = GENERATE(false, true);
+  plan.inbox.prefetch = 2;
+  world->pages = {page_of({"a1", "b1"})};
+  world->status_of = [this](std::string_view id) {
+    world->refuses_cursors = true;
+    return id == "a1" ? 400 : 202;
+  };
+  auto x = start(plan_inbox(plan));
+  pass_seconds(5);
+  CHECK(due() == strings{"b1"});
+  world->refuses_cursors = false;
+  pass_seconds(2);
+  CHECK(due() == strings{"-a1", "b1"});
+  CHECK(source_position{world->cursors[order.uid]}.failed() == 1);
   end(x);
 }
 
