@@ -25,10 +25,6 @@ constexpr std::string_view first_manager = "before-first-apply";
 /// The name for a client that changes a managed object without naming itself.
 constexpr std::string_view unknown_manager = "unknown";
 
-/// `kubectl apply` keeps the manifest that it has sent in this annotation.
-constexpr std::string_view last_applied
-  = "kubectl.kubernetes.io/last-applied-configuration";
-
 field_manager manager_of(const resource_kind& kind,
                          const object_request& request, int64_t now_ms) {
   return {request.field_manager.empty() ? std::string{unknown_manager}

@@ -14,6 +14,10 @@
 /// or if it has ever had a server-side apply. Pure.
 namespace eventd::actors {
 
+/// `kubectl apply` keeps the manifest that it has sent in this annotation.
+inline constexpr std::string_view last_applied
+  = "kubectl.kubernetes.io/last-applied-configuration";
+
 /// Whether the request is a server-side apply. An apply without a manager
 /// counts as a `patch_kind::manifest`.
 bool is_apply(const object_request& request);

@@ -4,11 +4,14 @@
 #include "actors/objects/store/edit_record.hpp"
 
 #include <algorithm>
+#include <span>
+#include <vector>
 
 #include <boost/json/serialize.hpp>
 
 #include "actors/base/object/canonical_json.hpp"
 #include "actors/base/object/metadata.hpp"
+#include "actors/kind/delivery.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"
@@ -50,6 +53,89 @@ json::object names_in(const json::object& fields) {
     else if (!value.get_object().empty())
       names[key] = names_in(value.get_object());
   return names;
+}
+
+/// The names that lead to a field in the result of `settable_part`.
+using field_path = std::vector<std::string_view>;
+
+/// The fields that make up one setting. A mix of a manifest's values with those
+/// of somebody else would be refused, or mean what nobody has asked for.
+using setting = std::vector<field_path>;
+
+const std::vector<setting>& whole_settings() {
+  static const std::vector<setting> all{
+    {{"spec", "filter"},
+     {"spec", "filters"},
+     {"annotations", "eventd.dev/filter"}},
+    {{"annotations", "eventd.dev/ordering"},
+     {"annotations", kafka_order_key},
+     {"annotations", rabbitmq_parallelism_key}},
+    {{"spec", "subscriber"}},
+    {{"spec", "reply"}},
+    {{"spec", "sink"}},
+    {{"spec", "delivery", "deadLetterSink"}},
+    // A PingSource.
+    {{"spec", "data"}, {"spec", "dataBase64"}},
+    // A WebhookSource. A SinkBinding has a subject, too.
+    {{"spec", "provider"},
+     {"spec", "header"},
+     {"spec", "algorithm"},
+     {"spec", "signedContent"},
+     {"spec", "timestampHeader"}},
+    {{"spec", "secretToken"}},
+    {{"spec", "id"}},
+    {{"spec", "type"}},
+    {{"spec", "subject"}},
+    {{"spec", "partitionKey"}},
+  };
+  return all;
+}
+
+const json::value* find_field(const json::object& fields,
+                              std::span<const std::string_view> path) {
+  const auto* value = fields.if_contains(path.front());
+  if (!value || path.size() == 1)
+    return value;
+  return value->is_object() ? find_field(value->get_object(), path.subspan(1))
+                            : nullptr;
+}
+
+bool has_any(const json::object& fields, const setting& paths) {
+  return std::ranges::any_of(paths, [&](const field_path& path) {
+    return find_field(fields, path) != nullptr;
+  });
+}
+
+bool is_same_field(const json::object& one, const json::object& other,
+                   const field_path& path) {
+  const auto* left = find_field(one, path);
+  const auto* right = find_field(other, path);
+  return left && right ? *left == *right : left == right;
+}
+
+/// Makes the fields of a setting in `merged` what they are in `manifest`.
+void restore(const setting& paths, const json::object& manifest,
+             json::object& merged) {
+  for (const auto& path : paths) {
+    if (is_same_field(manifest, merged, path))
+      continue;
+    auto* parent = &merged;
+    for (auto name : std::span{path}.first(path.size() - 1))
+      parent = &ensure_object((*parent)[name]);
+    if (const auto* wanted = find_field(manifest, path))
+      (*parent)[path.back()] = *wanted;
+    else
+      parent->stable_erase(path.back());
+  }
+}
+
+/// The reverse of `settable_part`.
+void set_settable_part(json::object& document, json::object part) {
+  for (auto& [key, value] : part)
+    if (key == "labels" || key == "annotations")
+      document["metadata"].get_object()[key] = std::move(value);
+    else
+      document[key] = std::move(value);
 }
 
 /// Adds the members of `old` that neither `record` nor `next` has. A nested
@@ -105,8 +191,12 @@ void merge_by_record(const resource_kind& kind, const json::object& old,
                      const json::object& record, json::object& manifest) {
   auto is_queue = &kind == &queue_kind;
   auto own_bindings = binding_list_in(manifest, is_queue);
-  auto next = settable_part(manifest);
+  const auto own = settable_part(manifest);
+  auto next = own;
   keep_foreign(settable_part(old), record, next, true);
+  for (const auto& paths : whole_settings())
+    if (has_any(own, paths) || has_any(record, paths))
+      restore(paths, own, next);
   auto& annotations = next["annotations"].get_object();
   auto is_exchange = annotations.contains(exchange_key("type"));
   // An exchange's other settings go with its type.
@@ -114,11 +204,7 @@ void merge_by_record(const resource_kind& kind, const json::object& old,
     for (const auto& [key, value] : object_at(old, "metadata.annotations"))
       if (is_exchange_key(key) && annotation_of(manifest, key).empty())
         annotations.erase(key);
-  for (auto& [key, value] : next)
-    if (key == "labels" || key == "annotations")
-      manifest["metadata"].get_object()[key] = std::move(value);
-    else
-      manifest[key] = std::move(value);
+  set_settable_part(manifest, std::move(next));
   if (is_queue || is_exchange)
     keep_foreign_bindings(old, record, std::move(own_bindings), is_queue,
                           manifest);
@@ -180,6 +266,31 @@ void merge_manifest(const resource_kind& kind, const json::object* old,
   auto text = json::serialize(names);
   set_annotations(manifest, {{applied_fields_key,
                               text.size() <= record_bytes_max ? text : ""}});
+}
+
+void restore_changed_settings(const json::object& old,
+                              const json::object& previous,
+                              const json::object& manifest,
+                              json::object& merged) {
+  using namespace recording;
+  const auto own = settable_part(manifest);
+  const auto earlier = settable_part(previous);
+  const auto before = settable_part(old);
+  const auto after = settable_part(merged);
+  auto next = after;
+  for (const auto& paths : whole_settings()) {
+    auto is_unchanged = std::ranges::all_of(paths, [&](const field_path& path) {
+      return is_same_field(before, after, path);
+    });
+    if (has_any(own, paths) ? !is_unchanged : has_any(earlier, paths))
+      restore(paths, own, next);
+  }
+  if (next == after)
+    return;
+  if (object_at(merged, "metadata.annotations").contains(applied_fields_key))
+    next["annotations"].get_object()[applied_fields_key]
+      = annotation_of(merged, applied_fields_key);
+  set_settable_part(merged, std::move(next));
 }
 
 } // namespace eventd::actors

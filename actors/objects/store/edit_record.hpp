@@ -19,4 +19,13 @@ bool wants_record(const json::object& manifest);
 void merge_manifest(const resource_kind& kind, const json::object* old,
                     json::object& manifest);
 
+/// kubectl and server-side apply merge field by field. If that has changed a
+/// setting with several spellings, such as a filter or a destination, this
+/// makes the setting in `merged` exactly what the manifest says.
+/// @param previous the client's last manifest; empty if it is not known
+void restore_changed_settings(const json::object& old,
+                              const json::object& previous,
+                              const json::object& manifest,
+                              json::object& merged);
+
 } // namespace eventd::actors

@@ -25,6 +25,8 @@ namespace {
 /// warning counts the rest.
 constexpr size_t warnings_max = 20;
 
+constexpr std::string_view client_side_apply = "kubectl-client-side-apply";
+
 /// Returns a name from the body or the URL, and refuses it if they differ.
 std::string agreed(strict_reader& meta, std::string_view key,
                    const std::string& in_body, const std::string& in_url) {
@@ -75,6 +77,24 @@ result<void> change(const resource_kind& kind, const object_request& request,
                                shape.get());
 }
 
+/// `kubectl apply` sends only a patch, but that stores its whole manifest.
+void restore_last_applied(const json::object& old, json::object& merged) {
+  auto previous = parse_document(annotation_of(old, last_applied));
+  if (auto manifest = parse_document(annotation_of(merged, last_applied)))
+    restore_changed_settings(old, previous ? *previous : json::object{},
+                             *manifest, merged);
+}
+
+/// Several managers that apply an object may share a setting on purpose.
+bool has_one_applier(const json::object& document) {
+  return std::ranges::count_if(objects_at(document, "metadata.managedFields"),
+                               [](const json::object* manager) {
+                                 return string_at(*manager, "operation")
+                                        == "Apply";
+                               })
+         == 1;
+}
+
 result<json::object> patched(const resource_kind& kind,
                              const object_request& request,
                              const stored_document& current) {
@@ -91,6 +111,8 @@ result<json::object> patched(const resource_kind& kind,
   if (!made.is_object())
     return failure{ec::invalid_resource,
                    "the result of the patch is not an object"};
+  if (request.field_manager == client_side_apply)
+    restore_last_applied(*current.document, made.get_object());
   return std::move(made.get_object());
 }
 
@@ -150,8 +172,7 @@ void complete_applied(const resource_kind& kind, json::object& given) {
 /// this drops them.
 void forget_export(const object_request& request, const json::object& old,
                    wanted_object& made) {
-  if (request.field_manager != "kubectl-client-side-apply"
-      || made.meta.uid.empty()
+  if (request.field_manager != client_side_apply || made.meta.uid.empty()
       || made.meta.uid == string_at(old, "metadata.uid"))
     return;
   made.meta.uid.clear();
@@ -234,9 +255,13 @@ result<wanted_object> read_wanted(const resource_kind& kind,
     return *problem;
   if (is_apply(request)) {
     complete_applied(kind, *given);
-    given = apply_fields(kind, request, current.document, *given, now_ms);
+    auto manifest = std::move(*given);
+    given = apply_fields(kind, request, current.document, manifest, now_ms);
     if (!given)
       return given.error();
+    if (current.document && request.subresource.empty()
+        && has_one_applier(*given))
+      restore_changed_settings(*current.document, {}, manifest, *given);
     complete_type(kind, *given);
     made.meta = read();
     if (problem)
