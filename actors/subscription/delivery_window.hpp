@@ -259,6 +259,16 @@ public:
   /// Ends what is left of each `Retry-After`.
   void end_pauses(int64_t now_ms);
 
+  /// Sends nothing to the subscriber until then, or until `configure`. Replies
+  /// and dead letters still go out.
+  void hold_subscriber(int64_t until_ms) {
+    pause(delivery_leg::subscriber, until_ms);
+  }
+  /// Whether an attempt is open, or a reply may be waiting for the rate limit.
+  bool is_sending() const {
+    return in_flight() > 0 || (spec_.rate > 0 && events_.reply_bytes() > 0);
+  }
+
   /// Ends the waits that came from this cursor no later than it says now.
   void shorten_waits(const cursor& from, int64_t now_ms);
 

@@ -3,6 +3,7 @@
 
 // How SUBSCRIPTION finds its place in the channel, and goes on from there.
 
+#include "actors/base/clock/actor_time.hpp"
 #include "actors/channel/lineage.hpp"
 #include "actors/subscription/replay.hpp"
 #include "actors/subscription/subscription_state.hpp"
@@ -305,7 +306,33 @@ void subscription_state::note_node_flag() {
   is_paused_by_node_ = wiring_.is_paused && !std::exchange(spec_.paused, true);
 }
 
+/// If the subscriber and the reply change together, the replies of the old
+/// subscriber still go to the old place. In a Sequence, the new place may lead
+/// to that subscriber again. So the change waits for the open deliveries.
 void subscription_state::configure(subscription_spec changed) {
+  constexpr int64_t handover_ms_max = 60'000;
+  next_spec_.reset();
+  if (changed.paused || !changed.is_complete || spec_.reply_uri.empty()
+      || changed.reply_uri == spec_.reply_uri
+      || changed.subscriber_uri == spec_.subscriber_uri)
+    return take_spec(std::move(changed));
+  next_spec_ = std::make_shared<subscription_spec>(std::move(changed));
+  hand_over(next_spec_, host_.now_ms() + handover_ms_max);
+}
+
+void subscription_state::hand_over(std::weak_ptr<subscription_spec> next,
+                                   int64_t end_ms) {
+  constexpr int64_t poll_ms = 20;
+  if (!window_.is_sending() || host_.now_ms() >= end_ms)
+    return take_spec(std::move(*std::exchange(next_spec_, nullptr)));
+  window_.hold_subscriber(end_ms);
+  run_after(host_.self(), poll_ms, [this, next, end_ms] {
+    if (!next.expired())
+      hand_over(next, end_ms);
+  });
+}
+
+void subscription_state::take_spec(subscription_spec changed) {
   spec_ = std::move(changed);
   note_node_flag();
   host_.join_team(spec_);

@@ -43,6 +43,8 @@ private:
   void report_changes(int64_t now);
   void date_oldest();
   void configure(subscription_spec changed);
+  void hand_over(std::weak_ptr<subscription_spec> next, int64_t end_ms);
+  void take_spec(subscription_spec changed);
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, log_offset offset,
                cursor_keeper::seek_promise promise);
@@ -56,6 +58,7 @@ private:
   subscription_host host_;
   const subscription_wiring& wiring_ = host_.wiring();
   subscription_spec spec_;
+  std::shared_ptr<subscription_spec> next_spec_; ///< See `configure`.
   delivery_window window_;
   cursor_history history_;
   failure_tracker failures_{window_, history_};

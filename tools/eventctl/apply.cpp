@@ -4,6 +4,7 @@
 #include "tools/eventctl/commands.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -76,6 +77,53 @@ result<applied> apply_one(tools::http_client& server, discovery& kinds,
   return done;
 }
 
+/// The order in which the objects of a manifest are applied.
+enum class stage : uint8_t { space, other, subscription, sender };
+
+bool is_source(const manifest& object) {
+  return object.kind.ends_with("Source") || object.kind == "SinkBinding";
+}
+
+bool is_subscription(const manifest& object) {
+  return object.kind == "Subscription" || object.kind == "Trigger";
+}
+
+/// Whether a subscriber could miss a source's events without this object.
+bool carries_events(const manifest& object) {
+  return is_subscription(object) || object.kind.ends_with("Channel")
+         || object.kind == "Broker" || object.kind == "Sequence"
+         || object.kind == "Parallel" || object.kind == "Queue";
+}
+
+/// Namespaces go first, because other objects may be in them. Sources go last,
+/// because a new Subscription gets only later events. It takes its position
+/// once its channel exists, so it goes after that.
+class apply_order {
+public:
+  explicit apply_order(const std::vector<manifest>& all)
+    : has_sources_(std::ranges::any_of(all, is_source)
+                   && std::ranges::any_of(all, carries_events)),
+      has_bindings_(
+        std::ranges::contains(all, "SinkBinding", &manifest::kind)) {}
+
+  stage operator()(const manifest& object) const {
+    if (object.is_namespace())
+      return stage::space;
+    if (!has_sources_)
+      return stage::other;
+    // A program should not start without the sink of its SinkBinding.
+    auto is_program = object.kind == "Deployment"
+                      || object.api_version.starts_with("serving.knative.dev/");
+    if (is_source(object) || (has_bindings_ && is_program))
+      return stage::sender;
+    return is_subscription(object) ? stage::subscription : stage::other;
+  }
+
+private:
+  bool has_sources_;
+  bool has_bindings_;
+};
+
 exit_code apply_all(const globals& shared, const apply_options& x) {
   auto manifests = load_manifests(x.files);
   if (!manifests)
@@ -85,11 +133,18 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  // Others may stand in them.
-  std::ranges::stable_partition(*manifests, &manifest::is_namespace);
+  apply_order stage_of{*manifests};
+  std::ranges::stable_sort(*manifests, {}, stage_of);
+  const manifest* missing = nullptr; // It has failed, and sources may need it.
   discovery kinds{*server};
   tally outcome;
   for (auto& each : *manifests) {
+    if (missing && stage_of(each) == stage::sender) {
+      std::cerr << "error: " << each.qualified() << ": not applied, because "
+                << missing->qualified()
+                << " has failed, and would miss its events\n";
+      continue;
+    }
     auto done
       = apply_one(*server, kinds, each, shared.scope.ns(), apply_query(x));
     if (done) {
@@ -100,6 +155,8 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
         std::cerr << "warning: " << each.qualified() << ": " << warning << '\n';
       continue;
     }
+    if (carries_events(each))
+      missing = &each;
     auto why = done.error();
     auto code = tools::exit_code_of(why.code);
     auto is_in_file = code == exit_code::refused || !why.field.empty();

@@ -7,17 +7,27 @@
 #include <utility>
 
 #include "actors/control/controller/flow_state.hpp"
-#include "actors/kind/flows/branch_numbers.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/flows/part_numbers.hpp"
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/status.hpp"
 
 namespace eventd::actors {
 
-void flow_builder::keep_parts(const resource_kind& kind,
-                              const stored_document& current, edit& planned) {
-  if (planned.action == edit_action::put && current.document
-      && &kind == &parallel_kind)
-    carry_branch_numbers(*current.document, planned.document);
+result<void> flow_builder::keep_parts(const resource_kind& kind,
+                                      const stored_document& current,
+                                      edit& planned) const {
+  if (planned.action != edit_action::put || !current.document
+      || (&kind != &parallel_kind && &kind != &sequence_kind))
+    return {};
+  const auto& old = *current.document;
+  auto space = string_at(old, "metadata.namespace");
+  return carry_part_numbers(old, planned.document, [&](uint64_t number) {
+    auto name = stem_of_parts(old) + '-' + std::to_string(number);
+    return core_.table.find(channel_kind.key(space, name))
+           || core_.table.find(subscription_kind.key(space, name));
+  });
 }
 
 term_task<> flow_builder::build(const std::string& key,
@@ -32,11 +42,24 @@ term_task<> flow_builder::build(const std::string& key,
   if (done && std::ranges::none_of(kind.read_flow(flow), is_lacking)) {
     done = co_await write_parts(kind, flow, /*of_logs=*/false);
     if (done)
-      steps_.remove_spare(key, spare_parts(core_.table, kind, flow));
+      co_await remove_drained(key, kind, flow);
   }
   if (!done)
     steps_.fail(key, done.error());
   co_return co_await steps_.update_status(key);
+}
+
+term_task<> flow_builder::remove_drained(const std::string& key,
+                                         const resource_kind& kind,
+                                         const json::object& flow) {
+  if (spare_parts(core_.table, kind, flow).empty())
+    co_return {};
+  steps_.retry(key); // Until they are gone from the status, too.
+  if (removes_a_part(key))
+    co_return {};
+  if (auto keys = co_await drain_.removable_parts(kind, flow))
+    steps_.remove_spare(key, std::move(*keys));
+  co_return {};
 }
 
 /// Writes the Channels that are out of date, or else the Subscriptions.
@@ -65,11 +88,18 @@ bool flow_builder::removes_a_part(const std::string& key) const {
   const auto* row = core_.table.find_live(key);
   if (!row || !row->object->kind || !row->object->kind->read_flow)
     return false;
+  auto flow = document_in(row);
+  if (!flow)
+    return false;
+  // A spare part is live until the first write of its removal is done.
+  auto spare = spare_parts(core_.table, *row->object->kind, *flow);
+  auto is_leaving = [&](const std::string& part) {
+    return core_.table.find_live(part)
+             ? std::ranges::contains(spare, part) && core_.leader->is_busy(part)
+             : steps_.has_work(part);
+  };
   return std::ranges::any_of(core_.table.owned_by(uid_in(*row->object)),
-                             [this](const std::string& part) {
-                               return !core_.table.find_live(part)
-                                      && steps_.has_work(part);
-                             });
+                             is_leaving);
 }
 
 json::object flow_builder::status(const status_frame& frame,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/control/controller/flow_drain.hpp"
 #include "actors/control/controller/pending_change.hpp"
 
 namespace eventd::actors {
@@ -19,12 +20,17 @@ public:
 
   static bool builds(const resource_kind& kind) { return kind.read_flow; }
 
-  /// Lets the branches of an edited Parallel keep their parts.
-  static void keep_parts(const resource_kind& kind,
-                         const stored_document& current, edit& planned);
+  /// Lets the steps or branches of an edited flow keep their parts.
+  /// @errors those of `carry_part_numbers`
+  result<void> keep_parts(const resource_kind& kind,
+                          const stored_document& current, edit& planned) const;
+
+  term_task<> check_drained(std::vector<object_ptr> subscriptions) const {
+    return drain_.check_drained(std::move(subscriptions));
+  }
 
   /// Writes the Channels first, and then the Subscriptions. Spare parts go
-  /// last, when nothing sends to them any more.
+  /// last, when they have no events, and nothing sends to them any more.
   term_task<> build(const std::string& key, const json::object& flow);
 
   /// A flow does not wait for the removal of its spare parts, but the answer to
@@ -38,9 +44,12 @@ public:
 private:
   term_task<> write_parts(const resource_kind& kind, const json::object& flow,
                           bool of_logs);
+  term_task<> remove_drained(const std::string& key, const resource_kind& kind,
+                             const json::object& flow);
 
   controller_core& core_;
   reconciler_steps& steps_;
+  flow_drain drain_{core_};
 };
 
 } // namespace eventd::actors

@@ -9,7 +9,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/base/object/metadata.hpp"
-#include "actors/kind/flows/branch_numbers.hpp"
+#include "actors/kind/flows/part_numbers.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -109,6 +109,17 @@ condition worst_of(const std::vector<condition>& all, const char* type,
   if (made.status != condition_status::yes)
     made.reason = reason;
   return made;
+}
+
+/// Returns the names of the spare Subscriptions.
+json::array draining_names(const object_table& table, const resource_kind& kind,
+                           const json::object& flow) {
+  json::array names;
+  for (const auto& key : spare_parts(table, kind, flow))
+    if (const auto& part = *table.find(key)->object;
+        part.kind->read_subscription)
+      names.emplace_back(part.name());
+  return names;
 }
 
 } // namespace
@@ -213,9 +224,11 @@ json::object flow_status(const status_frame& in, const object_table& table,
   }
   if (auto starts = starts_of(in, parts); !starts.empty())
     made.status["eventd"].emplace_object()["starts"] = std::move(starts);
-  if (const auto* numbers
-      = object_at(flow, "status.eventd").if_contains(branch_numbers_key))
-    ensure_object(made.status["eventd"])[branch_numbers_key] = *numbers;
+  for (auto key : {branch_numbers_key, step_numbers_key})
+    if (const auto* numbers = object_at(flow, "status.eventd").if_contains(key))
+      ensure_object(made.status["eventd"])[key] = *numbers;
+  if (auto names = draining_names(table, in.kind, flow); !names.empty())
+    ensure_object(made.status["eventd"])["draining"] = std::move(names);
   if (is_true_at(flow, by_administrator))
     ensure_object(made.status["eventd"])["byAdministrator"] = true;
   made.conditions

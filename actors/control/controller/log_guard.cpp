@@ -15,6 +15,7 @@
 #include "actors/control/controller/flow_state.hpp"
 #include "actors/control/runner/core.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/flows/part_numbers.hpp"
 #include "actors/kind/queues/policy.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "storage/model/try.hpp"
@@ -179,32 +180,32 @@ result<void> check_log(const object_table& table, const resource_kind& kind,
 result<void> check_flow(const object_table& table, const resource_kind& kind,
                         const json::object& old_flow, const json::object& flow,
                         log_effects& effects) {
-  auto parts = kind.read_flow(flow);
-  // In a list of another length, a new subscriber may be another step.
-  auto is_resized = parts.size() != kind.read_flow(old_flow).size();
-  auto has_subscriber = [&](const json::object& subscriber) {
-    return std::ranges::any_of(parts, [&](const flow_part& part) {
-      return object_at(part.spec, "subscriber") == subscriber;
-    });
-  };
-  for (const auto& part : parts) {
-    const auto* row = table.find_live(
-      part.kind->key(string_at(flow, "metadata.namespace"), part.name));
+  auto space = string_at(flow, "metadata.namespace");
+  for (const auto& part : kind.read_flow(flow)) {
+    const auto* row = table.find_live(part.kind->key(space, part.name));
     auto old = document_in(row);
-    if (!row || !old
+    if (!row || !old || !part.kind->read_log
         || state_of_part(table, flow, part).phase != part_phase::due)
       continue;
-    if (const auto& was = object_at(*old, "spec.subscriber");
-        part.kind->read_subscription) {
-      if (was != object_at(part.spec, "subscriber")
-          && (is_resized || has_subscriber(was)))
-        effects.redirected.push_back(row->object);
-    } else if (auto next
-               = plan_part(flow, part, {&*old, row->object->version}, {}, 0)) {
+    if (auto next = plan_part(flow, part, {&*old, row->object->version}, {}, 0))
       EVENTD_TRY(check_log(table, *part.kind, &*old, *next, effects));
-    }
   }
-  effects.removed = with_dependents(table, spare_parts(table, kind, flow));
+  auto spare = spare_parts(table, kind, flow);
+  // Parts that an earlier edit has left are no business of this one.
+  std::vector<std::string> leaving;
+  auto entry = kind.run_name(string_at(flow, "metadata.name"));
+  for (const auto& part : kind.read_flow(old_flow)) {
+    auto key = part.kind->key(space, part.name);
+    auto leaves = std::ranges::contains(spare, key);
+    if (const auto* row = table.find_live(key);
+        row && part.kind->read_subscription
+        && (leaves
+            || (part.name == entry && replaces_first_step(old_flow, flow))))
+      effects.to_drain.push_back(row->object);
+    if (leaves)
+      leaving.push_back(std::move(key));
+  }
+  effects.removed = with_dependents(table, std::move(leaving));
   return check_removal(table, effects.removed,
                        *row_of(table, kind, flow)->object);
 }

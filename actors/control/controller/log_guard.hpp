@@ -16,7 +16,7 @@
 /// shorter retention in another way. Pure.
 namespace eventd::actors {
 
-/// The objects whose events a change removes or redirects.
+/// The objects whose events a change removes.
 struct log_effects {
   struct shortening {
     object_ptr log;
@@ -35,14 +35,14 @@ struct log_effects {
 
   std::vector<object_ptr> removed = {}; ///< Of any kind.
   std::vector<shortening> shortened = {};
-  /// The Subscriptions of a flow whose backlog goes to another step.
-  std::vector<object_ptr> redirected = {};
+  /// The Subscriptions of a flow that cannot keep a backlog through the change.
+  std::vector<object_ptr> to_drain = {};
   std::vector<queue_change> queues = {};
   /// Protection allows the change only if it removes no event.
   std::optional<failure> refusal_of_loss = {};
 
   bool empty() const {
-    return removed.empty() && shortened.empty() && redirected.empty()
+    return removed.empty() && shortened.empty() && to_drain.empty()
            && queues.empty();
   }
 };

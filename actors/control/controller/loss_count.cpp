@@ -4,13 +4,13 @@
 #include "actors/control/controller/loss_count.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <functional>
 #include <set>
 
 #include "actors/base/protocol/partition.hpp"
 #include "actors/base/protocol/schedule.hpp"
 #include "actors/base/text/debug_log.hpp"
+#include "actors/control/controller/backlog_probe.hpp"
 #include "actors/extensions/queue/hub.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/source/source_position.hpp"
@@ -20,8 +20,6 @@ namespace eventd::actors {
 
 namespace {
 
-/// For one answer. No further objects are asked once this time has passed.
-constexpr std::chrono::milliseconds loss_count_timeout{1'000};
 constexpr size_t loss_counts_at_once = 64;
 
 std::string with_plural(uint64_t count, std::string_view noun) {
@@ -29,13 +27,13 @@ std::string with_plural(uint64_t count, std::string_view noun) {
 }
 
 /// The ways in which a change affects the backlog of a Subscription.
-enum class backlog_fate : uint8_t { deleted, loses_channel, redirected };
+enum class backlog_fate : uint8_t { deleted, loses_channel };
 
-class loss_counter {
+class loss_counter : backlog_probe {
 public:
   loss_counter(const controller_core& core, const queue_runner& queues,
                const log_effects& effects)
-    : core_(core), queues_(queues) {
+    : backlog_probe(core), queues_(queues) {
     for (const auto& object : effects.removed)
       removed_.insert(object->key);
     for (const auto& object : effects.removed)
@@ -44,8 +42,6 @@ public:
       jobs_.emplace_back(change.log, [this, change](loss_notice& out) {
         return count_shortened(out, change);
       });
-    for (const auto& object : effects.redirected)
-      plan_backlog(object, backlog_fate::redirected);
     for (const auto& change : effects.queues)
       plan_new_limits(change);
   }
@@ -132,33 +128,6 @@ private:
       });
   }
 
-  /// Returns the open log of an object, or the one that it follows, or null.
-  const log_part* log_of(const stored_object& object) const {
-    const auto* row = core_.table.find(object.key);
-    const log_part* log = nullptr;
-    if (row)
-      log = row->log
-              ? row->log.get()
-              : core_.table.find_log(object.namespace_name(), row->follows);
-    return log && log->opened ? log : nullptr;
-  }
-
-  std::vector<channel_info> partitions_of(const stored_object& object) const {
-    const auto* log = log_of(object);
-    return log ? log->partitions(core_.replicas.size())
-               : std::vector<channel_info>{};
-  }
-
-  template <class Answer>
-  term_task<Answer> ask_log(channel_info log, auto... message) const {
-    EVENTD_CO_ASSIGN(auto actor,
-                     co_await core_.request<channel_actor>(
-                       core_.wiring.directory, loss_count_timeout,
-                       atom::lookup_v, log.namespace_name + '/' + log.name));
-    co_return co_await core_.request<Answer>(caf::actor_cast<caf::actor>(actor),
-                                             loss_count_timeout, message...);
-  }
-
   term_task<> count_events(loss_notice& out, bool has_only_copies) const {
     uint64_t events = 0;
     uint64_t delayed = 0;
@@ -196,7 +165,7 @@ private:
     queue_request trace{.to = std::move(queue), .verb = queue_verb::trace};
     EVENTD_CO_ASSIGN(auto answer, co_await core_.request<queue_answer>(
                                     core_.wiring.queues->forwarder,
-                                    loss_count_timeout, atom::call_v, trace));
+                                    probe_answer_timeout, atom::call_v, trace));
     const auto& report = answer.report();
     co_return report.ready + report.open + report.held_letters;
   }
@@ -281,31 +250,19 @@ private:
 
   term_task<> count_backlog(loss_notice& out, backlog_fate fate) const {
     const auto& object = *out.object;
-    auto key = run_key(*object.kind, object.namespace_name(), object.name());
+    auto logs = co_await backlog_of(out.object);
+    if (!logs)
+      co_return {};
     uint64_t pending = 0;
     uint64_t failed = 0;
     std::string position;
-    auto logs = partitions_of(object);
-    for (const auto& log : logs) {
-      auto partition = partition_in(log.name);
-      auto name = partition ? partition_name(key, *partition) : key;
-      auto actor = co_await core_.request<subscription_actor>(
-        controller_actor{core_.self}, loss_count_timeout, atom::lookup_v, name);
-      if (!actor)
-        co_return {};
-      auto status = co_await core_.request<subscription_status>(
-        *actor, loss_count_timeout, atom::status_v);
-      auto channel = co_await ask_log<channel_status>(log, atom::status_v);
-      if (!status || !channel)
-        co_return {};
-      // It may not have heard of the newest events yet.
-      pending += status->oldest.pending
-                 + (std::max(channel->end, status->end) - status->end);
-      failed += status->failed;
-      if (logs.size() > 1)
-        add_to_position(position, log.name, status->low);
+    for (const auto& each : *logs) {
+      pending += each.pending;
+      failed += each.failed;
+      if (logs->size() > 1)
+        add_to_position(position, each.log.name, each.low);
       else
-        position = std::to_string(status->low.value);
+        position = std::to_string(each.low.value);
     }
     out.is_bad = pending + failed > 0;
     out.stays = fate == backlog_fate::loses_channel;
@@ -314,14 +271,12 @@ private:
         + (failed > 0 ? " and " + with_plural(failed, "failed event") : "");
     out.text = title_of(object);
     if (fate == backlog_fate::deleted)
-      out.text += " is deleted with " + lost + way_back(object, logs, position);
+      out.text
+        += " is deleted with " + lost + way_back(object, *logs, position);
     else if (!out.is_bad)
       out.text.clear();
-    else if (out.stays)
-      out.text += " loses " + lost + " with its channel";
     else
-      out.text
-        += " has " + lost + ", which another subscriber of the flow now gets";
+      out.text += " loses " + lost + " with its channel";
     co_return {};
   }
 
@@ -350,7 +305,7 @@ private:
   }
 
   std::string way_back(const stored_object& object,
-                       const std::vector<channel_info>& logs,
+                       const std::vector<log_backlog>& logs,
                        const std::string& position) const {
     if (const auto* log = log_of(object);
         !log || ended_logs_.contains(log->info.id))
@@ -361,7 +316,6 @@ private:
            + position + '"';
   }
 
-  const controller_core& core_;
   const queue_runner& queues_;
   std::set<std::string> removed_;
   std::set<channel_id> ended_logs_;

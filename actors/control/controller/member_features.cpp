@@ -5,7 +5,7 @@
 
 #include "actors/base/object/metadata.hpp"
 #include "actors/base/protocol/features.hpp"
-#include "actors/kind/flows/branch_numbers.hpp"
+#include "actors/kind/flows/part_numbers.hpp"
 #include "actors/kind/messaging/replies.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"
@@ -15,6 +15,8 @@ namespace eventd::actors {
 
 result<void> fit_members(const member_versions& members,
                          const resource_kind& kind, json::object& document) {
+  if (object_at(document, "status.eventd").contains(step_numbers_key))
+    return members.all_speak(feature::v0_15, "steps that move in their list");
   if (object_at(document, "status.eventd").contains(branch_numbers_key))
     return members.all_speak(feature::safe_edits,
                              "branches that move in their list");

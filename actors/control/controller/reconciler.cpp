@@ -133,6 +133,7 @@ term_task<> reconciler::run(pending_change change, answer then) {
     co_return why;
   }
   auto entry = unanswered_.insert(unanswered_.end(), std::move(then));
+  sources_.note_begin(change);
   if (std::exchange(lock.busy, true))
     co_await from_callback(
       [&](auto resume) { lock.waiting.emplace_back(resume); });
@@ -141,6 +142,7 @@ term_task<> reconciler::run(pending_change change, answer then) {
                  : change.is_move  ? move_log(change)
                                    : edit_object(change);
   auto done = co_await std::move(editing);
+  sources_.note_end(change);
   if (done)
     finish_response(change);
   else if (!change.is_stored)
@@ -266,6 +268,7 @@ term_task<> reconciler::store(pending_change& change, edit planned) {
   EVENTD_CO_TRY(workloads_.check_members(kind, document));
   EVENTD_CO_TRY(fit_members(core_.wiring.members, kind, document));
   auto before = object_at(document, "status");
+  sources_.prepare(change, document);
   auto old_generation = workloads_.old_generation(kind, document);
   if (change.request.subresource != "status") {
     auto status = status_now(kind, document);
@@ -400,7 +403,7 @@ result<edit> reconciler::plan_edit(const pending_change& change,
   auto planned = plan(*change.kind, change.request, current, change.uid,
                       core_.now(), fills ? &defaults : nullptr);
   if (planned)
-    flow_builder::keep_parts(*change.kind, current, *planned);
+    EVENTD_TRY(flows_.keep_parts(*change.kind, current, *planned));
   return planned;
 }
 
@@ -435,7 +438,8 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 
 // -- the events that a change drops -------------------------------------------
 
-/// Refuses a change that a protection forbids, and counts what another drops.
+/// Refuses a change that a protection forbids, or that would take a backlog
+/// from a flow. Counts what any other change drops.
 term_task<> reconciler::guard_events(pending_change& change,
                                      const json::object* current,
                                      edit& planned) {
@@ -451,10 +455,15 @@ term_task<> reconciler::guard_events(pending_change& change,
     record(change.key, true, "DeletionRefused", effects.error().detail);
   if (!effects || effects->empty() || !change.scope || is_dependent)
     co_return without_value(effects);
+  EVENTD_CO_TRY(co_await flows_.check_drained(effects->to_drain));
   change.losses = (co_await count_losses(core_, queues_, *effects)).value();
   if (effects->refusal_of_loss
       && std::ranges::any_of(change.losses, &loss_notice::is_bad))
     co_return *effects->refusal_of_loss;
+  // Events that have reached these since the check will still be delivered.
+  std::erase_if(change.losses, [&](const loss_notice& notice) {
+    return std::ranges::contains(effects->to_drain, notice.object);
+  });
   change.end_tick = ticks + effect_ticks;
   // Another object may have been protected meanwhile.
   auto warnings = planned.warnings;
@@ -550,7 +559,8 @@ term_task<> reconciler::try_effect(pending_change& change) {
   if (auto why = work_[change.key].problem; why && is_temporary(*why))
     co_return *why;
   if (flows_.removes_a_part(change.key))
-    co_return failure{ec::timeout, "a part is being removed"};
+    co_return failure{ec::timeout, "the flow is still deleting one of its "
+                                   "Channels or Subscriptions"};
   if (auto* its_runner = core_.runner_of(*change.kind);
       its_runner && its_runner->is_waiting(change.key)
       && ticks + ticks_a_second < change.end_tick)
@@ -571,6 +581,8 @@ void reconciler::begin() {
             || concerns_workloads(*kind) || kind->refers_to))
       dirty_.insert(row->object->key);
     bindings_.resume(row->object->key);
+    if (row->not_ready)
+      sources_.changed(*row->object);
   }
   pump();
 }
@@ -578,6 +590,7 @@ void reconciler::begin() {
 void reconciler::changed(const stored_object& x, const table_row& before) {
   log_ready_change(before.object.get(), x);
   workloads_.changed(x, before);
+  sources_.changed(x);
   if (!core_.table.find(x.key)) {
     starting.erase(x.key);
     rewrites_.erase(x.key);
@@ -632,6 +645,7 @@ void reconciler::tick() {
   for (const auto& [key, due] : rewrites_)
     if (due == ticks)
       mark(key);
+  sources_.tick();
   auto hurries
     = std::ranges::any_of(starting, [](const auto& x) { return x.second > 0; });
   if (slow || hurries)
@@ -727,6 +741,8 @@ term_task<> reconciler::advance(const std::string& key,
   auto step = co_await its_runner->advance(*row, document);
   if (!step)
     fail(key, step.error());
+  else if (!step->has_value())
+    *step = sources_.release(key, document);
   if (!step || !step->has_value())
     co_return co_await update_status(key);
   auto& next = **step;

@@ -19,6 +19,7 @@
 #include "actors/control/controller/event_recorder.hpp"
 #include "actors/control/controller/flow_builder.hpp"
 #include "actors/control/controller/pending_change.hpp"
+#include "actors/control/controller/source_gate.hpp"
 #include "actors/control/controller/workload_writer.hpp"
 
 namespace eventd::actors {
@@ -29,7 +30,8 @@ namespace eventd::actors {
 ///
 /// `run` takes a change from start to answer. It locks the object, which
 /// `edit_object` then plans, stores and brings into effect. The details of
-/// bindings, flows and workloads are in the parts at the end of the class.
+/// bindings, flows, sources and workloads are in the parts at the end of the
+/// class.
 class reconciler : public reconciler_steps {
 public:
   using answer = std::function<void(result<object_response>)>;
@@ -157,6 +159,7 @@ private:
   change_confirmer confirmer_{core_};
   binding_editor bindings_{core_, *this, queues_};
   flow_builder flows_{core_, *this};
+  source_gate sources_{core_};
   workload_writer workloads_{core_, *this};
   size_t reconciling_ = 0;       ///< At most `limits::reconciles_inflight_max`.
   bool pumping_ = false;         ///< `pump` is on the stack already.

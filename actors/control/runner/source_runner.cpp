@@ -14,6 +14,7 @@
 #include "actors/base/errors/error.hpp"
 #include "actors/base/object/metadata.hpp"
 #include "actors/control/runner/engine_window.hpp"
+#include "actors/control/runner/source_status.hpp"
 #include "actors/extensions/rollout/workload_status.hpp"
 #include "actors/extensions/workload/launch.hpp"
 #include "actors/kind/queues/queues.hpp"
@@ -272,12 +273,14 @@ void source_runner::order(child& x, const resource_kind& kind,
     if (!found.ok())
       refuse(found.reason, "spec.delivery.deadLetterSink: " + found.message);
   }
-  if (x.mark == mark)
+  auto can_run = report.standing != source_standing::broken;
+  x.is_waiting = can_run && awaits_subscriptions(document);
+  mix(mark, x.is_waiting ? "waits" : "starts");
+  if (std::exchange(x.mark, mark) == mark)
     return;
-  x.mark = mark;
   x.order.reset();
   set_report(x, readable(report));
-  if (report.standing != source_standing::broken) {
+  if (can_run && !x.is_waiting) {
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
     made.overrides = manifest->overrides;

@@ -65,6 +65,7 @@ caf::result<hook_response> source_runner::hook(const std::string& key,
   }
   // The gateway would hold the request for longer than such senders wait.
   if (uid != uids_.end() && !sources_.at(uid->second).order
+      && !sources_.at(uid->second).is_waiting
       && row->object->kind->retry_window_ms > 0)
     return hook_response{503, "the source is not Ready; its status says why"};
   auto document = document_in(row);
@@ -154,6 +155,7 @@ std::optional<json::object> source_runner::status(const status_frame& in,
                                                   const std::string&) {
   source_facts facts;
   facts.deleting = is_deleting(document);
+  facts.awaits_subscriptions = awaits_subscriptions(document);
   facts.generation = generation_of(document);
   auto manifest = read_sink(document);
   if (!manifest) {
@@ -165,7 +167,7 @@ std::optional<json::object> source_runner::status(const status_frame& in,
   if (auto found = heard_.find(string_at(document, "metadata.uid"));
       found != heard_.end() && may_run_on(document, found->second.node))
     facts.report = found->second.last;
-  if (facts.sink.ok()
+  if (facts.sink.ok() && !facts.awaits_subscriptions
       && (!facts.report || facts.report->standing == source_standing::starting))
     core.leader->starting.try_emplace(
       in.kind.key(string_at(document, "metadata.namespace"),

@@ -23,6 +23,12 @@ condition runs(const source_facts& facts) {
     return {type, condition_status::no, "SinkNotReady",
             "the source is waiting for its sink"};
   const auto& report = facts.report;
+  if (facts.awaits_subscriptions
+      && !(report && report->standing == source_standing::broken))
+    return {type, condition_status::unknown, "WaitingForSubscriptions",
+            "its manifest may have more Subscriptions or Triggers, so the "
+            "source starts when no object has been applied for 2 s, or after "
+            "a minute"};
   if (!report || report->standing == source_standing::starting
       || is_outdated(*report, facts.generation))
     return {type, condition_status::unknown, "Starting",
@@ -46,6 +52,8 @@ computed_status compute_status(const source_facts& facts) {
   if (facts.report)
     made.status = facts.report->status;
   made.status.erase("observedGeneration");
+  if (facts.awaits_subscriptions)
+    ensure_object(made.status["eventd"])[awaits_subscriptions_key] = true;
   if (facts.sink.ok())
     made.status["sinkUri"] = facts.sink.uri;
   return made;

@@ -11,11 +11,21 @@
 
 namespace eventd::actors {
 
+/// A source does not start while `status.eventd` has this member. The leader of
+/// shard 0 sets and removes it: see `source_gate`.
+inline constexpr std::string_view awaits_subscriptions_key
+  = "awaitsSubscriptions";
+
+inline bool awaits_subscriptions(const json::object& source) {
+  return object_at(source, "status.eventd").contains(awaits_subscriptions_key);
+}
+
 /// What is known of a source beyond its manifest.
 struct source_facts {
   resolution sink;
   std::string node; ///< The node that it is bound to, if any.
   bool deleting = false;
+  bool awaits_subscriptions = false;
   std::optional<source_report> report; ///< The newest one.
   uint64_t generation = 0;             ///< Of the object.
 };

@@ -113,8 +113,13 @@ void workload_runner::refresh(const std::string& key) {
 void workload_runner::follow(child& x, const json::object& document) {
   forget_asked(x);
   auto order = make_order(x, document);
-  x.order = order ? std::optional{std::move(*order)} : std::nullopt;
-  if (x.kind->role == kind_role::source && (!order || !x.actor)) {
+  auto is_source = x.kind->role == kind_role::source;
+  auto waits = must_wait(x, document);
+  // The instances that run already keep their present sink meanwhile.
+  if (waits && !is_source && x.actor)
+    return write_pods(x);
+  x.order = order && !waits ? std::optional{std::move(*order)} : std::nullopt;
+  if (is_source && (!x.order || !x.actor)) {
     auto report = first_report(x);
     report.status["observedGeneration"] = generation_of(document);
     report_source(x, std::move(report));

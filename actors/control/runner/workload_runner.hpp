@@ -102,6 +102,7 @@ private:
                    run_program& launch) const;
   result<bound_sink> find_sink(child& x, const json::object& owner,
                                bool as_image);
+  bool must_wait(child& x, const json::object& document);
   std::optional<json::object> binding_of(child& x,
                                          const json::object& document);
 

@@ -4,6 +4,7 @@
 // Finds out what a WORKLOAD has to run.
 
 #include "actors/base/protocol/group_target.hpp"
+#include "actors/control/runner/source_status.hpp"
 #include "actors/control/runner/workload_runner.hpp"
 #include "actors/extensions/rollout/workload_status.hpp"
 #include "actors/extensions/workload/source_view.hpp"
@@ -13,6 +14,7 @@
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/store/edit.hpp"
+#include "actors/source/kinds.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::actors {
@@ -303,6 +305,21 @@ workload_runner::binding_of(child& x, const json::object& document) {
   auto found
     = document_in(keys.empty() ? nullptr : core.table.find_live(*keys.begin()));
   return found ? std::optional{std::move(*found)} : std::nullopt;
+}
+
+/// Whether the ContainerSource, or the workload's SinkBinding, awaits its
+/// Subscriptions.
+bool workload_runner::must_wait(child& x, const json::object& document) {
+  if (x.kind->role == kind_role::source)
+    return awaits_subscriptions(document);
+  auto binding = binding_of(x, document);
+  if (!binding || !awaits_subscriptions(*binding))
+    return false;
+  depend_on(x, sink_binding_kind.key(x.namespace_name,
+                                     string_at(*binding, "metadata.name")));
+  // Until its sink exists, it binds nothing.
+  auto manifest = read_sink(*binding);
+  return manifest && resolve(manifest->sink, core.finder(*binding)).ok();
 }
 
 /// A program posts straight to a channel of its namespace, and that of a

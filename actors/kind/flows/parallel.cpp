@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "actors/kind/flows/branch_numbers.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/flows/part_numbers.hpp"
 #include "actors/kind/messaging/channel.hpp"
 
 namespace eventd::actors {
@@ -108,7 +108,7 @@ std::vector<flow_part> read_parallel(const json::object& flow) {
   made.push_back(channel_part(flow, stem_of_parts(flow), "spec.branches",
                               {{}, 0, "ingressChannelStatus"}));
   auto branches = steps_of(flow, "branches");
-  auto numbers = branch_numbers_of(flow);
+  auto numbers = part_numbers_of(flow);
   for (size_t i = 0; i < branches.size(); ++i)
     add_branch(made, flow, branches[i], i, numbers[i]);
   return made;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/flows/part_numbers.hpp"
 #include "actors/kind/messaging/channel.hpp"
 
 namespace eventd::actors {
@@ -35,6 +36,9 @@ constexpr object_schema status({
   shapes::judged.fields[1],
   {"channelStatuses", &parts, "The Channel of each step."},
   {"subscriptionStatuses", &parts, "The Subscription of each step."},
+  {"eventd", &schemas::open_object,
+   "The numbers in the names of the steps' parts, and the removed parts that "
+   "still have events."},
 });
 
 constexpr shapes::spec_and_status
@@ -55,12 +59,13 @@ std::vector<flow_part> read_sequence(const json::object& flow) {
   std::vector<flow_part> made;
   auto stem = stem_of_parts(flow) + '-';
   auto steps = steps_of(flow, "steps");
+  auto numbers = part_numbers_of(flow);
   for (size_t i = 0; i < steps.size(); ++i) {
-    auto name = stem + std::to_string(i);
+    auto name = stem + std::to_string(numbers[i]);
     auto path = "spec.steps[" + std::to_string(i) + ']';
     flow_link link{name, steps[i],
                    i + 1 < steps.size()
-                     ? to_channel(stem + std::to_string(i + 1))
+                     ? to_channel(stem + std::to_string(numbers[i + 1]))
                      : object_at(flow, "spec.reply"),
                    object_at(steps[i], "delivery")};
     link.subscriber.erase("delivery");

@@ -110,11 +110,12 @@ it('the parts follow each change of the steps, and go with the flow', async (at,
   const results = [];
   for (const [id, letters] of ['xyz', 'zx', 'y', 'xy'].entries()) {
     await patch(at, 'Sequence', 's', { spec: { steps: [...letters].map(step) } });
-    await ready(at, 'Sequence', 's');
+    const { status } = await ready(at, 'Sequence', 's');
     await at.publish([event(id)], 'sequences/s');
     results.push(`${id} a${letters}`);
     await arrive(at, results);
-    const parts = range(letters.length).map((i) => `s-kn-sequence-${i}`);
+    const parts = status.channelStatuses.map(({ channel }) => channel.name).sort();
+    has([parts.length, parts[0]], [letters.length, first]);
     await until(() => names(at, 'Subscription'), parts);
     await until(() => names(at, 'Channel'), ['c', 'mine', ...parts]);
   }

@@ -3,6 +3,7 @@
 
 // Each action that may drop events, with each tool, on a plain and a protected log.
 
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -41,6 +42,7 @@ const tools = {
     const run = (words, input) => execute(kubectl, ['-n', at.namespace, ...words], input,
       { HOME: home, KUBECONFIG: join(home, 'config'), GOGC: '1000' });
     return {
+      run,
       async write(object) {
         const exists = (await at.http('GET', at.pathOf(object.kind, object.metadata.name))).status === 200;
         return run([exists ? 'replace' : 'create', '--validate=false', '-f', '-'], object);
@@ -190,11 +192,22 @@ const actions = {
       const flow = await fillFlow(at, kind, settings);
       return tool.write(flow.with([flow.steps[kept]]));
     },
-    drops: true,
-    said: /-1' is deleted with 20 pending events/,
-    left: (at) => isGone(at, 'Channel', `f-kn-${kind.toLowerCase()}-1`),
-    intact: (at) => holdsAll(at, 'Channel', `f-kn-${kind.toLowerCase()}-1`),
+    fails: true,
+    said: /-1' has 20 pending and 0 failed events|is protected, so/,
+    left: (at) => holdsAll(at, 'Channel', `f-kn-${kind.toLowerCase()}-1`),
   }])),
+  'remove a branch that is drained': {
+    async act(at, tool, settings) {
+      const flow = await fillFlow(at, 'Parallel', settings);
+      await holdsAll(at, 'Channel', 'f-kn-parallel-0');
+      await until(() => statusOf(at, 'Subscription', 'f-kn-parallel-0'), { delivered: count });
+      return tool.write(flow.with([flow.steps[1]]));
+    },
+    drops: true,
+    said: /-0' is deleted with 20 events/,
+    left: (at) => isGone(at, 'Channel', 'f-kn-parallel-0'),
+    intact: (at) => holdsAll(at, 'Channel', 'f-kn-parallel-0'),
+  },
 };
 
 /** Waits for the text in an Event and in the log. */
@@ -335,6 +348,61 @@ it('eventctl apply removes only what create or a manifest has set', async (at, c
   await client.bindQueue('q', 'c', 'theirs');
   await write(queueWith('same', 'new'));
   has((await at.get(at.pathOf('Queue', 'q'))).spec.bindings, ['same', 'new', 'theirs'].map((routingKey) => ({ routingKey })));
+});
+
+const toChannel = { ref: channelRef('c') };
+const paid = { attributes: { type: 'paid' } };
+const trigger = (spec, metadata) => manifest('Trigger', 'x', { spec: { broker: 'b', subscriber: toChannel, ...spec }, metadata });
+const webhookSource = manifest('WebhookSource', 'x', { spec: { provider: 'none', id: { field: 'id' }, sink: toChannel } });
+const elsewhere = 'http://127.0.0.1:1/';
+
+/** Each row has a manifest, and the flags of an `update` that spells one of its settings differently. */
+const updates = [
+  [trigger({ filter: paid }), '--filter', "type LIKE 'test.%'"],
+  [trigger({ filter: paid }), '--filter', 'source=/test'],
+  [trigger({ filters: [{ exact: paid.attributes }] }), '--filter', 'type=test'],
+  [trigger({}, { annotations: { 'eventd.dev/filter': "type = 'paid'" } }), '--filter', 'type=test'],
+  [trigger({}), '--sink', elsewhere],
+  [trigger({ subscriber: { uri: elsewhere } }), '--sink', 'channel:c'],
+  [trigger({ delivery: { deadLetterSink: toChannel } }), '--sink-dead-letter', elsewhere],
+  [webhookSource, '--id-header', 'X-Id', '--sink', 'broker:b'],
+];
+
+const appliers = {
+  'eventctl apply': (own) => [own.eventctl, 'apply'],
+  'kubectl apply': (own) => [own.kubectl, 'apply', '--validate=false'],
+  'server-side apply': (own) => [own.kubectl, 'apply', '--validate=false', '--server-side', '--force-conflicts'],
+};
+
+for (const [name, commandOf] of Object.entries(appliers)) {
+  it(`after an update, ${name} restores each setting as a whole`, async (at) => {
+    const own = { eventctl: await tools.eventctl(at), kubectl: await tools.kubectl(at) };
+    const [tool, ...words] = commandOf(own);
+    await at.createChannel();
+    await at.create('Broker', 'b');
+    for (const [object, ...flags] of updates) {
+      const apply = async () => {
+        has(await tool.run([...words, '-f', '-'], object), { ok: true });
+        const { spec, metadata } = await at.get(at.pathOf(object.kind, 'x'));
+        return [spec, metadata.annotations?.['eventd.dev/filter']];
+      };
+      const first = await apply();
+      has(await own.eventctl.run(['update', object.kind.toLowerCase(), 'x', ...flags]), { ok: true });
+      assert.deepEqual(await apply(), first, flags.join(' '));
+      await at.remove(object.kind, 'x');
+    }
+  });
+}
+
+it('eventctl apply removes a filter with its line, and leaves other updates alone', async (at) => {
+  const { run, write } = await tools.eventctl(at);
+  await write(trigger({ filter: paid }, { annotations: { 'kafka.eventing.knative.dev/delivery.order': 'ordered' } }));
+  await run(['update', 'trigger', 'x', '--filter', "type LIKE 'test.%'", '--rate', '5', '--ordering', 'unordered']);
+  await write(trigger({}, { annotations: { 'kafka.eventing.knative.dev/delivery.order': 'ordered' } }));
+  has(await at.get(at.pathOf('Trigger', 'x')), {
+    spec: { filter: undefined },
+    metadata: { annotations: { 'eventd.dev/filter': undefined, 'eventd.dev/ordering': undefined, 'eventd.dev/rate': '5' } },
+  });
 });
 
 test('a finalizer keeps the events of a deleted channel readable, also after its twin has gone', async (t) => {

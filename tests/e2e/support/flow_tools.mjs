@@ -46,17 +46,18 @@ export async function ready(at, kind, name, pattern = { status: 'True' }) {
 
 /**
  * `step(letter)` is a subscriber that replies with its letter added to the type.
- * If `statusOf({ letter, id })` is not 200, it answers with only that status.
+ * If `statusOf({ letter, id })` is not 200, it answers with only that status. It may be a promise.
  */
 export async function startSteps(t) {
   const steps = new Inbox();
   steps.statusOf = () => 200;
-  const server = patientServer((request, response) => {
+  const server = patientServer(async (request, response) => {
     const { 'ce-id': id, 'ce-type': type } = request.headers;
     const letter = request.url.slice(1);
-    const status = steps.statusOf({ letter, id });
+    const outcome = steps.statusOf({ letter, id });
     steps.add({ letter, id, type });
     request.resume();
+    const status = await outcome;
     response.writeHead(status, status !== 200 ? {} : {
       'ce-specversion': '1.0', 'ce-id': id, 'ce-source': request.url, 'ce-type': type + letter,
     }).end();

@@ -39,10 +39,13 @@ const apiOf = (kind) => [
   [/Source/, 'sources.knative.dev/v1'],
 ].find(([kinds]) => kinds.test(kind))?.[1] ?? 'v1';
 
+/** Most tests create a source after its Subscriptions, so it need not wait for more. */
+const usualSettings = (kind) => /Source|SinkBinding/.test(kind) ? { 'wait-for-subscriptions': false } : {};
+
 /** `settings` are annotations without `eventd.dev/`. */
 export const manifest = (kind, name, fields, settings = {}) => ({
   apiVersion: apiOf(kind), kind, ...fields,
-  metadata: { name, annotations: annotated(settings), ...fields?.metadata },
+  metadata: { name, annotations: annotated({ ...usualSettings(kind), ...settings }), ...fields?.metadata },
 });
 
 /** Returns `it(claim, body, options)`. The bodies run side by side on one node. */

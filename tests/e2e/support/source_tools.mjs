@@ -41,6 +41,7 @@ class Source {
 /** Creates an object of the namespace `npm`. */
 export async function create(node, plural, manifest) {
   const { apiVersion, kind, name, annotations, ...fields } = manifest;
+  const atOnce = /Source|SinkBinding/.test(kind) && { 'eventd.dev/wait-for-subscriptions': 'false' };
   const base = apiVersion.includes('/') ? 'apis' : 'api';
   const url = `${node.url}/${base}/${apiVersion}/namespaces/npm/${plural}`;
   const answer = await fetch(url, {
@@ -49,7 +50,7 @@ export async function create(node, plural, manifest) {
     body: JSON.stringify({
       apiVersion,
       kind,
-      metadata: { name, namespace: 'npm', annotations },
+      metadata: { name, namespace: 'npm', annotations: { ...atOnce, ...annotations } },
       ...fields,
     }),
   });
