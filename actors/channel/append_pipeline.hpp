@@ -21,6 +21,7 @@ namespace eventd::actors {
 class append_pipeline {
 public:
   counted_queue<pending_append>& parked() { return parked_; }
+  const counted_queue<pending_append>& parked() const { return parked_; }
   log_offset next_offset() const { return next_; }
   log_offset proposed_end() const { return proposed_end_; }
   size_t waiting_bytes() const { return parked_.bytes() + placed_.bytes(); }
@@ -40,7 +41,7 @@ public:
   /// @pre every append that had offsets is answered
   void continue_at(log_offset end) {
     EVENTD_ASSERT(placed_.empty() && proposed_.empty() && copies_.empty());
-    EVENTD_ASSERT(entries_in_flight_ == 0 && bytes_in_flight_ == 0);
+    EVENTD_ASSERT(in_flight_.empty() && bytes_in_flight_ == 0);
     next_ = proposed_end_ = end;
   }
 
@@ -59,18 +60,18 @@ public:
   bool should_propose() const {
     if (placed_.empty())
       return false;
-    if (wants_more_ && entries_in_flight_ < far_entries_max
+    if (wants_more_ && in_flight_.size() < far_entries_max
         && bytes_in_flight_ < limits::channel_inflight_bytes_max)
       return true;
-    return entries_in_flight_ == 0
-           || (entries_in_flight_ < limits::channel_inflight_entries_max
+    return in_flight_.empty()
+           || (in_flight_.size() < limits::channel_inflight_entries_max
                && (placed_.requests() >= last_entry_requests_
                    || waiting_bytes() >= limits::entry_bytes_max / 4));
   }
 
   /// Returns the entry that begins at `proposed_end()`, with as many appends as
   /// fit, up to the first with a command. `header` has the channel and times.
-  std::string next_entry(storage::events_header header) {
+  std::shared_ptr<const std::string> next_entry(storage::events_header header) {
     size_t bytes = storage::events_header_bytes;
     std::string_view command;
     for (const auto& pending : placed_) {
@@ -101,15 +102,35 @@ public:
         proposed_end_ = pending.reply.durable_at;
         proposed_.push_back(std::move(pending.reply));
       });
-    ++entries_in_flight_;
     bytes_in_flight_ += entry.size();
-    return entry;
+    return in_flight_.emplace_back(
+      std::make_shared<const std::string>(std::move(entry)));
+  }
+
+  /// Returns the uncommitted events that were placed or proposed together with
+  /// the one at this offset. Returns none if there is no such event.
+  event_batch events_around(log_offset at) const {
+    if (at < proposed_end_)
+      for (const auto& entry : in_flight_)
+        if (auto header = storage::decode_events_header(*entry).value();
+            header.first <= at && at < header.first + header.count)
+          return storage::reopen_events(entry, /*payload_begin=*/0).value();
+    auto first = proposed_end_;
+    for (const auto& pending : placed_) {
+      if (first <= at && at < pending.reply.durable_at) {
+        auto events = pending.stored_events();
+        events.first_offset = first;
+        return events;
+      }
+      first = pending.reply.durable_at;
+    }
+    return {};
   }
 
   /// Notes that the shard has committed or refused an entry of this size.
   void settle_entry(size_t bytes, bool wants_more = false) {
-    EVENTD_ASSERT(entries_in_flight_ > 0);
-    --entries_in_flight_;
+    EVENTD_ASSERT(!in_flight_.empty());
+    in_flight_.erase(in_flight_.begin());
     bytes_in_flight_ -= bytes;
     wants_more_ = wants_more;
   }
@@ -166,7 +187,8 @@ private:
   counted_queue<append_reply> copies_;
   log_offset proposed_end_;
   log_offset next_;
-  size_t entries_in_flight_ = 0;
+  /// The proposed entries, which the shard commits in this order.
+  std::vector<std::shared_ptr<const std::string>> in_flight_;
   size_t bytes_in_flight_ = 0;
   size_t last_entry_requests_ = 0;
   bool wants_more_ = false; ///< From the shard's last answer.

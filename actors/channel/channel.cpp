@@ -152,6 +152,7 @@ private:
         "the sizes of the requests do not add up to the number of events"});
     pending_append pending{std::move(joined.events)};
     pending.sizes = std::move(joined.sizes);
+    pending.is_publish = true;
     return accept<append_results>(std::move(pending));
   }
 
@@ -300,9 +301,7 @@ private:
       header.epoch = host_.info().epoch;
       header.logged_at = host_.log_time_at(now_ms);
       header.stored_at = log_.stamp(first, now_ms);
-      shared_bytes entry{
-        std::make_shared<const std::string>(appends_.next_entry(header)),
-        overdraft_bytes_};
+      shared_bytes entry{appends_.next_entry(header), overdraft_bytes_};
       if (overdraft_bytes_ != 0 && appends_.waiting_bytes() == 0)
         overdraft_bytes_ = 0;
       auto end = appends_.proposed_end();
@@ -583,6 +582,7 @@ private:
     auto why = retryable_if_safe(to_caf(answer));
     appends_.refuse_all(why);
     conditions_.refuse_all(why);
+    erases_.finish();
     followers_.refuse_all(why);
     reads_.refuse_all(why);
     host_.self()->quit(reason);
@@ -671,7 +671,7 @@ private:
   append_pipeline appends_;
   counted_queue<pending_append>& parked_ = appends_.parked();
   fingerprint_keeper keeper_{host_, log_};
-  dedup_cache dedup_{host_, log_, keeper_, parked_, [this] { after_load(); }};
+  dedup_cache dedup_{host_, log_, keeper_, appends_, [this] { after_load(); }};
   later_gate later_{host_, parked_, [this] { place_parked(); }};
   condition_gate conditions_{host_, log_, appends_, [this](pending_append&& x) {
                                readmit(std::move(x));

@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <span>
+
 #include "actors/base/text/debug_log.hpp"
 #include "actors/channel/channel_host.hpp"
 #include "actors/channel/memory_log.hpp"
@@ -25,8 +27,13 @@ public:
   bool is_sealed() const { return is_sealed_; }
   bool in_memory() const { return memory_.has_value(); }
   const storage::erased_set& erased() const { return erased_.offsets; }
+  erased_space space_of_erased() const { return {erased(), erased_sizes_}; }
+  /// Erased events do not count.
   uint64_t bytes() const {
-    return memory_ ? memory_->bytes() : bytes_end_ - bytes_below_;
+    if (memory_)
+      return memory_->bytes();
+    auto all = bytes_end_ - bytes_below_;
+    return all - std::min(all, erased_bytes_);
   }
 
   /// The bytes that a channel in memory may hold even if the pool is full.
@@ -44,7 +51,7 @@ public:
   /// @pre `in_memory()`
   bool lacks_memory() const {
     return charge_.budget().left() == 0 && memory_->batches() > 1
-           && bytes() > memory_bytes_min;
+           && memory_->held_bytes() > memory_bytes_min;
   }
 
   /// Whether it exceeds `bytes_max` only because the newest batch always stays,
@@ -79,6 +86,19 @@ public:
   void set_erased(storage::erased_set offsets) {
     offsets.drop_below(start_);
     erased_ = {offsets.count({start_, end_}), offsets.version(), offsets};
+    erased_bytes_ = space_of_erased().bytes_from(start_);
+  }
+
+  void set_erased_sizes(storage::erased_sizes sizes) {
+    erased_sizes_
+      = std::make_shared<const storage::erased_sizes>(std::move(sizes));
+    erased_bytes_ = space_of_erased().bytes_from(start_);
+  }
+
+  /// @pre `in_memory()`
+  void erase_in_memory(std::span<const storage::offset_range> ranges) {
+    memory_->erase(ranges);
+    charge_.set(memory_->held_bytes());
   }
 
   void start_stamps(const channel_place& place) {
@@ -132,7 +152,7 @@ public:
 
   void trim_memory(const memory_log::limits& keep) {
     memory_->trim(keep, log_time{static_cast<uint64_t>(host_.now_ms())});
-    charge_.set(memory_->bytes());
+    charge_.set(memory_->held_bytes());
     if (memory_->start() != start_)
       trim(memory_->start(), /*bytes_below=*/0, memory_->removed_until());
   }
@@ -374,6 +394,8 @@ private:
   log_offset end_;
   erased_report erased_;
   hold_report held_;
+  std::shared_ptr<const storage::erased_sizes> erased_sizes_; ///< May be null.
+  uint64_t erased_bytes_ = 0; ///< From `start_` on.
   uint64_t bytes_below_ = 0;
   uint64_t bytes_end_ = 0; ///< Includes the entries in flight.
   uint64_t published_ = 0;

@@ -64,7 +64,7 @@ void note_outcome(const conflict_search& search, pending_append& pending) {
                                     + at + "; read again, and decide again",
                                   hit->value});
   else
-    pending.settle_as_refused(0, pending_append::reused_id(*hit));
+    pending.settle_as_refused(0, pending_append::partial_duplicate(*hit));
 }
 
 } // namespace
@@ -92,6 +92,7 @@ result<void> condition_gate::attach(pending_append& pending,
       || std::ranges::count(pending.sizes, 0) > 0)
     return failure{ec::invalid_request,
                    "the conditions do not fit the number of events"};
+  pending.is_publish = true;
   pending.conditions = std::make_unique<pending_conditions>();
   pending.conditions->requests = std::move(conditions.requests);
   if (const auto& text = pending.conditions->requests.front().filter;

@@ -105,9 +105,10 @@ bool conflict_search::look_at(const event_view& event) {
 }
 
 /// The id is not enough: two writers may both make it from the next version.
+/// Their events may differ only in an extension, so those count here too.
 bool conflict_search::is_next_own(const event_view& event) const {
   auto own = request_[own_events_];
-  return event.id() == own.id() && event.data() == own.data()
+  return event.id() == own.id() && have_same_content(event, own)
          && lasting_attributes(event) == lasting_attributes(own);
 }
 

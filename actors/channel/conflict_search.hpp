@@ -10,14 +10,9 @@
 
 #include "actors/base/filter/paced_filter.hpp"
 #include "actors/base/protocol/index.hpp"
+#include "actors/channel/same_event.hpp"
 
 namespace eventd::actors {
-
-/// Returns "" if the event has no subject.
-inline std::string_view subject_of(const event_view& event) {
-  auto subject = event.find("subject");
-  return subject ? subject->value : std::string_view{};
-}
 
 /// Goes through a log on behalf of one conditional request, and stops at the
 /// first event that conflicts with it, or that is its own.

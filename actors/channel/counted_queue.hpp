@@ -24,6 +24,8 @@ public:
   T& front() { return items_.front(); }
   auto begin() { return items_.begin(); }
   auto end() { return items_.end(); }
+  auto begin() const { return items_.begin(); }
+  auto end() const { return items_.end(); }
 
   void push_back(T&& x) { add(items_.emplace_back(std::move(x))); }
   void push_front(T&& x) { add(items_.emplace_front(std::move(x))); }

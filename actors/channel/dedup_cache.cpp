@@ -38,9 +38,9 @@ void join_ranges(std::vector<storage::offset_range>& ranges) {
 
 dedup_cache::dedup_cache(const channel_host& host, committed_log& log,
                          const fingerprint_keeper& keeper,
-                         const counted_queue<pending_append>& parked,
+                         const append_pipeline& appends,
                          std::function<void()> resume)
-  : host_(host), log_(log), keeper_(keeper), parked_(parked),
+  : host_(host), log_(log), keeper_(keeper), appends_(appends),
     resume_(std::move(resume)) {
   log.dedup_state = [this] { return report(); };
 }
@@ -82,7 +82,7 @@ void dedup_cache::reset(std::optional<log_offset> unloaded) {
   ++resets_;
   memory_.clear();
   checked_.clear();
-  originals_.clear();
+  forget_originals();
   other_secrets_.clear();
   reads_originals_ = false;
   unread_.clear();
@@ -165,7 +165,7 @@ void dedup_cache::place(pending_append& pending, log_offset first) {
   used_ms_ = host_.now_ms();
   auto now = time_at(used_ms_);
   auto& recent = memory_.recent();
-  pending.place(first, recent, now, unused_ms(pending));
+  pending.place(first, recent, now, unused_ms(pending), &finder_);
   if (pending.batch.empty())
     return;
   for (size_t i = 0; pending.command && i < pending.batch.size(); ++i)
@@ -178,7 +178,13 @@ void dedup_cache::place(pending_append& pending, log_offset first) {
 void dedup_cache::forget_checks() {
   if (!checked_.empty())
     checked_ = {};
+  if (!originals_.empty())
+    forget_originals();
+}
+
+void dedup_cache::forget_originals() {
   originals_.clear();
+  repeating_ = {};
 }
 
 /// Notes what must be read from disk before the append can be placed.
@@ -232,7 +238,12 @@ bool dedup_cache::find_older(pending_append& pending) {
 /// A publisher may delete its own copy after the answer. So an event counts as
 /// a duplicate only if its original can still be read.
 bool dedup_cache::check_originals(pending_append& pending) {
-  pending.lost_copies.clear();
+  pending.findings.reset();
+  // Another append may have overtaken the one that asked for them.
+  if (!originals_.empty()
+      && (repeating_.records().data() != pending.batch.records().data()
+          || repeating_.size() != pending.batch.size()))
+    forget_originals();
   const auto& recent = memory_.recent();
   auto has_copies
     = !pending.older_copies.empty() || recent.has_any(pending.prints);
@@ -242,22 +253,47 @@ bool dedup_cache::check_originals(pending_append& pending) {
     auto is_older = !pending.older_copies.empty() && pending.older_copies[i];
     auto at = is_older ? pending.older_copies[i]
                        : recent.find(pending.prints[i], asked_at);
-    if (!at || *at >= log_.end())
-      continue;
-    auto known = originals_.find(*at);
-    if (known == originals_.end() && *at >= log_.start()) {
-      originals_[*at] = {pending.prints[i]};
-      unread_.push_back({*at, *at + 1});
-    } else if (known != originals_.end() && !known->second.is_intact) {
-      pending.lost_copies.push_back(*at);
-      if (is_older)
-        pending.older_copies[i].reset();
-    }
+    if (at && *at < log_.end())
+      check_original(pending, i, *at);
   }
-  if (!pending.lost_copies.empty())
-    std::ranges::sort(pending.lost_copies);
+  if (pending.findings)
+    std::ranges::sort(pending.findings->lost);
   reads_originals_ = !unread_.empty();
   return unread_.empty();
+}
+
+event_batch dedup_cache::events_in_memory(log_offset at) const {
+  if (at >= log_.end())
+    return appends_.events_around(at);
+  if (!log_.in_memory() || log_.erased().contains(at))
+    return {};
+  auto batches = log_.read_memory({at, 1, UINT64_MAX});
+  return batches.empty() ? event_batch{} : std::move(batches.front());
+}
+
+void dedup_cache::check_original(pending_append& pending, size_t i,
+                                 log_offset at) {
+  if (!originals_.contains(at)) {
+    if (at < log_.start())
+      return;
+    if (originals_.empty())
+      repeating_ = pending.batch;
+    originals_[at] = {pending.prints[i]};
+    unread_.push_back({at, at + 1});
+  }
+  auto& known = originals_[at];
+  if (!known.is_intact) {
+    pending.own_findings().lost.push_back(at);
+    if (!pending.older_copies.empty())
+      pending.older_copies[i].reset();
+  } else if (!known.is_read) {
+    if (pending.is_publish
+        && (known.repeats.empty() || known.repeats.back() < i))
+      known.repeats.push_back(i);
+  } else if (std::ranges::binary_search(known.repeats, i) && at >= log_.start()
+             && !log_.erased().contains(at)) {
+    pending.own_findings().others.emplace_back(i, at);
+  }
 }
 
 bool dedup_cache::prepare(log_offset next) {
@@ -297,6 +333,16 @@ void dedup_cache::take_originals(const index_run& run) {
                        expected.is_intact |= print == expected.print;
                      });
   }
+  for (const auto& batch : run.events)
+    for (auto known = originals_.lower_bound(batch.first_offset);
+         known != originals_.end() && known->first < batch.end_offset();
+         ++known) {
+      auto stored = batch[known->first - batch.first_offset];
+      known->second.is_read = true;
+      std::erase_if(known->second.repeats, [&](size_t i) {
+        return !reuses_id(repeating_[i], stored);
+      });
+    }
 }
 
 // -- loading ------------------------------------------------------------------
@@ -339,7 +385,7 @@ void dedup_cache::begin_load(const window_plan& plan, log_offset needed_below) {
   unloaded_ = std::min(std::max(plan.first, *unloaded_), log_.end());
   auto events = log_.end() - *unloaded_;
   memory_.want(events);
-  if (parked_.empty() && *unloaded_ >= needed_below)
+  if (appends_.parked().empty() && *unloaded_ >= needed_below)
     return end_reading();
   ++host_.stats().dedup_loads;
   // Other windows may have claimed their shares since the plan.
@@ -386,7 +432,8 @@ bool dedup_cache::read_on() {
     // The newest events may not have their rows on the disk yet.
     auto count = static_cast<uint32_t>(std::min(range.size(), piece_events));
     index_run run{.first = range.first, .secret = memory_.hasher().secret()};
-    for (const auto& batch : log_.read_memory({range.first, count, UINT64_MAX}))
+    run.events = log_.read_memory({range.first, count, UINT64_MAX});
+    for (const auto& batch : run.events)
       memory_.hasher().add_rows(batch, run);
     if (run.rows.empty()) {
       ask_for_rows(range);

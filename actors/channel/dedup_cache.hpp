@@ -7,8 +7,8 @@
 #include <map>
 #include <unordered_map>
 
+#include "actors/channel/append_pipeline.hpp"
 #include "actors/channel/committed_log.hpp"
-#include "actors/channel/counted_queue.hpp"
 #include "actors/channel/dedup_memory.hpp"
 #include "actors/channel/fingerprint_keeper.hpp"
 #include "actors/channel/pending_append.hpp"
@@ -17,14 +17,13 @@ namespace eventd::actors {
 
 /// Keeps the dedup window as a cache of the data on disk. It loads the window
 /// on demand, and unloads it if it is idle or memory is short. Before an
-/// event counts as a duplicate, it checks that the original can still be read
-/// (decision 32).
+/// event counts as a duplicate, it checks that the original can still be read,
+/// and compares the two (decision 32).
 class dedup_cache {
 public:
   /// @param resume is called when a load or a check that had to wait has ended
   dedup_cache(const channel_host& host, committed_log& log,
-              const fingerprint_keeper& keeper,
-              const counted_queue<pending_append>& parked,
+              const fingerprint_keeper& keeper, const append_pipeline& appends,
               std::function<void()> resume);
   dedup_cache(const dedup_cache&) = delete;
 
@@ -91,6 +90,9 @@ private:
   bool screen(pending_append& pending);
   bool find_older(pending_append& pending);
   bool check_originals(pending_append& pending);
+  void check_original(pending_append& pending, size_t i, log_offset at);
+  void forget_originals();
+  event_batch events_in_memory(log_offset at) const;
   void begin_load(const window_plan& plan, log_offset needed_below);
   /// @returns false if it has to wait for the READER
   bool read_on();
@@ -109,8 +111,9 @@ private:
   const channel_host& host_;
   committed_log& log_;
   const fingerprint_keeper& keeper_;
-  const counted_queue<pending_append>& parked_;
+  const append_pipeline& appends_;
   std::function<void()> resume_;
+  event_finder finder_ = [this](log_offset at) { return events_in_memory(at); };
   dedup_memory memory_{host_, log_};
   bool is_started_ = false;
   int64_t clock_base_ms_ = 0;
@@ -133,9 +136,14 @@ private:
   struct original {
     fingerprint print;
     bool is_intact = true;
+    bool is_read = false;
+    /// The published events of `repeating_` that have its key. Once it is read,
+    /// only those that differ from it. Sorted.
+    std::vector<size_t> repeats = {};
   };
   /// The stored events of which the next append has duplicates.
   std::map<log_offset, original> originals_;
+  event_batch repeating_;        ///< The events of that append.
   bool reads_originals_ = false; ///< `unread_` lists the `originals_`.
 
   /// Other nodes have hashed some of the removed events, with these secrets.

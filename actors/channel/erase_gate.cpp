@@ -45,6 +45,7 @@ void erase_gate::erase(const erase_request& request,
   auto ranges = storage::ranges_of_offsets(request.offsets);
   if (log_.in_memory()) {
     // Its dedup window is never loaded again, so it needs no keys.
+    log_.erase_in_memory(ranges);
     hide(ranges, ++version_in_memory_);
     promise.deliver(erase_answer{});
     return;
@@ -87,9 +88,10 @@ void erase_gate::commit(const std::vector<storage::offset_range>& ranges,
   host_.ask(host_.shard(), atom::propose_v, std::move(command))
     .then(
       [this, ranges, answer, promise](const proposed& entry) mutable {
-        hide(ranges, entry.index);
         answer.version = entry.index;
-        promise.deliver(answer);
+        meter_.add(ranges, entry.index,
+                   [answer, promise]() mutable { promise.deliver(answer); });
+        hide(ranges, entry.index);
       },
       [this, promise](const caf::error& why) mutable {
         if (from_caf(why) != ec::timeout) {

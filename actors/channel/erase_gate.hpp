@@ -5,6 +5,7 @@
 
 #include "actors/base/protocol/erase.hpp"
 #include "actors/channel/committed_log.hpp"
+#include "actors/channel/erase_meter.hpp"
 #include "actors/channel/erased_keys.hpp"
 #include "actors/channel/pending_append.hpp"
 
@@ -21,9 +22,12 @@ public:
 
   void start(const channel_place& place) {
     keys_ = erased_keys{place.erased_keys};
+    meter_.start(place);
   }
 
   void erase(const erase_request& request, promise_of<erase_answer> promise);
+  /// Answers the erases that are committed. Call it when the actor ends.
+  void finish() { meter_.finish(); }
   kept_events last_kept(const kept_events& among) const;
 
   bool has_keys() const { return !keys_.empty(); }
@@ -48,6 +52,7 @@ private:
   const channel_host& host_;
   committed_log& log_;
   std::function<void()> on_erased_;
+  erase_meter meter_{host_, log_};
   erased_keys keys_;
   int64_t expiry_due_ms_ = 0;
   raft_index version_in_memory_; ///< Counts the erases of a log in memory.

@@ -297,7 +297,8 @@ void fingerprint_keeper::cut(uint64_t bytes_max, dedup_loss cause) {
     .retention_bytes = std::max(bytes_max, unseen_bytes + 1) - unseen_bytes};
   due_ms_ = host_.now_ms() + block_trim_interval_ms;
   host_
-    .ask(host_.reader(), atom::plan_trim_v, blocks_info(), rules, host_.time())
+    .ask(host_.reader(), atom::plan_trim_v, blocks_info(), rules, host_.time(),
+         erased_space{})
     .then(
       [this, bytes_max, cause](trim_plan plan) {
         // Retention by size would spare the last block.

@@ -187,7 +187,8 @@ private:
   void ask_for_plan(const channel_settings& rules,
                     const std::function<void(const trim_plan&)>& then) {
     host_
-      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules, host_.time())
+      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules, host_.time(),
+           log_.space_of_erased())
       .then([then](const trim_plan& x) { then(x); },
             [this](const caf::error&) { is_busy_ = false; });
   }

@@ -21,12 +21,13 @@ void memory_log::trim(const limits& keep, log_time now) {
     if (keep.age_ms != 0 && x.logged_at.value + keep.age_ms <= now.value)
       return true;
     return items_.size() > 1
-           && (bytes_ > keep.bytes_max
+           && (bytes() > keep.bytes_max
                || (keep.events_max != 0
                    && end_ - x.batch.end_offset() >= keep.events_max));
   };
   while (!items_.empty() && goes(items_.front())) {
     bytes_ -= items_.front().batch.records().size();
+    blank_bytes_ -= items_.front().blank_bytes;
     start_ = items_.front().batch.end_offset();
     removed_until_ = items_.front().batch.stored_at;
     items_.pop_front();
@@ -42,6 +43,47 @@ memory_log::expired(uint64_t age_ms, log_offset keep_from, log_time now) const {
     found = {batch.end_offset(), found.second + batch.records().size()};
   }
   return found;
+}
+
+void memory_log::erase(std::span<const storage::offset_range> ranges) {
+  for (auto own = items_.begin(); !ranges.empty(); ++own) {
+    own = std::partition_point(own, items_.end(), [&](const item& x) {
+      return x.batch.end_offset() <= ranges.front().first;
+    });
+    if (own == items_.end())
+      return;
+    blank(*own, ranges);
+    while (!ranges.empty() && ranges.front().end <= own->batch.end_offset())
+      ranges = ranges.subspan(1);
+  }
+}
+
+void memory_log::blank(item& own,
+                       std::span<const storage::offset_range> ranges) {
+  // The length of the shortest record that can be read, and its zeros.
+  constexpr std::string_view blank_record{"\3\0\0\0\0\0\0", 7};
+  const auto& old = own.batch;
+  auto records = std::make_shared<std::string>();
+  uint64_t blanks = 0;
+  for (size_t i = 0; i < old.size(); ++i) {
+    auto at = old.first_offset + i;
+    while (!ranges.empty() && ranges.front().end <= at)
+      ranges = ranges.subspan(1);
+    auto is_blank
+      = old.is_blank(i) || (!ranges.empty() && ranges.front().first <= at);
+    blanks += is_blank ? blank_record.size() : 0;
+    records->append(is_blank ? blank_record : old.slice(i, i + 1).records());
+  }
+  records->shrink_to_fit();
+  bytes_ -= old.records().size() - records->size();
+  blank_bytes_ += blanks - own.blank_bytes;
+  auto batch = event_batch::reopen(std::move(records), /*position=*/0,
+                                   static_cast<uint32_t>(old.size()))
+                 .value();
+  batch.first_offset = old.first_offset;
+  batch.stored_at = old.stored_at;
+  batch.logged_at = old.logged_at;
+  own = {std::move(batch), own.logged_at, blanks};
 }
 
 void memory_log::read(log_offset from, uint32_t events_max, uint64_t bytes_max,

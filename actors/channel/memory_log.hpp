@@ -5,9 +5,11 @@
 
 #include <cstdint>
 #include <deque>
+#include <span>
 #include <vector>
 
 #include "storage/model/event.hpp"
+#include "storage/model/offset_range.hpp"
 #include "storage/model/units.hpp"
 
 namespace eventd::actors {
@@ -35,6 +37,10 @@ public:
   std::pair<log_offset, uint64_t> expired(uint64_t age_ms, log_offset keep_from,
                                           log_time now) const;
 
+  /// Replaces these events with short blank records.
+  /// @param ranges ascending
+  void erase(std::span<const storage::offset_range> ranges);
+
   void read(log_offset from, uint32_t events_max, uint64_t bytes_max,
             std::vector<event_batch>& out) const;
 
@@ -49,19 +55,25 @@ public:
   /// Returns when the last removed event was stored.
   log_time removed_until() const { return removed_until_; }
   log_offset end() const { return end_; }
-  uint64_t bytes() const { return bytes_; }
+  /// Erased events do not count.
+  uint64_t bytes() const { return bytes_ - blank_bytes_; }
+  uint64_t held_bytes() const { return bytes_; }
   size_t batches() const { return items_.size(); }
 
 private:
   struct item {
     event_batch batch;
     log_time logged_at;
+    uint64_t blank_bytes = 0;
   };
+  void blank(item& own, std::span<const storage::offset_range> ranges);
+
   std::deque<item> items_;
   log_offset start_;
   log_offset end_;
   log_time removed_until_;
   uint64_t bytes_ = 0;
+  uint64_t blank_bytes_ = 0; ///< A part of `bytes_`.
 };
 
 } // namespace eventd::actors

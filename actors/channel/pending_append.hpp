@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -57,6 +58,18 @@ struct pending_conditions {
   int64_t deadline_ms = 0;
 };
 
+/// Returns a batch with the event at an offset, if that is not committed yet or
+/// is in a log in memory. Otherwise it returns an empty one.
+using event_finder = std::function<event_batch(log_offset)>;
+
+/// What a read of the committed originals of an append has found.
+struct original_findings {
+  /// The originals that cannot be read, and so do not count. Sorted.
+  std::vector<log_offset> lost;
+  /// The events that differ from their original: index and offset. Sorted.
+  std::vector<std::pair<size_t, log_offset>> others;
+};
+
 /// A request, or several that came together, on the way to a log entry.
 class pending_append {
 public:
@@ -70,14 +83,14 @@ public:
   bool has_position = false;   ///< The last event has a source's position.
   bool only_finds = false;     ///< It asks for duplicates, and stores nothing.
   bool looks_far_back = false; ///< It is from one of the `retrying_sources`.
+  bool is_publish = false;     ///< A request that reuses an id is refused.
   std::unique_ptr<pending_conditions> conditions; ///< Null: it has none.
   append_reply reply;
   /// The fingerprints of the events. Empty until they are first needed.
   std::vector<fingerprint> prints;
   /// For each event, its copy in the older part of the window. Empty: none.
   std::vector<std::optional<log_offset>> older_copies;
-  /// The copies that cannot be read, and so do not count. Sorted.
-  std::vector<log_offset> lost_copies;
+  std::unique_ptr<original_findings> findings; ///< Null: nothing is wrong.
 
   uint32_t stored() const { return stored_; }
   uint32_t duplicates() const { return duplicates_; }
@@ -90,6 +103,12 @@ public:
     return new_records_.empty() ? batch.records() : new_records_;
   }
 
+  original_findings& own_findings() {
+    if (!findings)
+      findings = std::make_unique<original_findings>();
+    return *findings;
+  }
+
   void take_prints(const dedup_window& window) {
     if (!prints.empty())
       return;
@@ -100,23 +119,24 @@ public:
   /// Drops the duplicates, gives the other events the offsets from `first` on,
   /// and fills in the reply.
   /// @param unused_ms the oldest part of the window, which does not count
+  /// @param finder for the originals that `findings` do not cover; may be null
   void place(log_offset first, dedup_window& window, log_time now,
-             int64_t unused_ms = 0) {
-    auto asked_at = now + unused_ms;
+             int64_t unused_ms = 0, const event_finder* finder = nullptr) {
     take_prints(window);
     reply.parts.resize(requests());
+    placement at{first, window, now, now + unused_ms, finder};
     auto size = sizes.begin();
-    size_t i = 0;
+    size_t begin = 0;
     for (auto& part : reply.parts) {
-      auto end = sizes.empty() ? batch.size() : i + *size++;
-      if (conditions && !may_place(part, i, end, window, asked_at))
-        leave_out(std::exchange(i, end));
-      for (; i < end; ++i)
-        if (auto original = original_of(i, window, asked_at))
-          drop(i, *original, part);
-        else if (!only_finds)
-          keep(i, window, prints[i], {first + stored_, now}, part);
+      auto end = sizes.empty() ? batch.size() : begin + *size++;
+      if (conditions && !may_place(part, begin, end, at))
+        begin_holes(at);
+      else
+        place_request(part, begin, end, at);
+      begin = end;
     }
+    for (auto i : at.kept)
+      new_records_.append(batch.slice(i, i + 1).records());
     // An empty append waits for all earlier ones.
     if (stored_ > 0 || batch.empty())
       reply.durable_at = first + stored_;
@@ -148,7 +168,7 @@ public:
     reply.durable_at = first + duplicates_;
   }
 
-  static failure reused_id(log_offset original) {
+  static failure partial_duplicate(log_offset original) {
     failure why{ec::conflict,
                 "an event of the request has the source and id of an earlier "
                 "one, but the request is not a retry of a stored one; nothing "
@@ -159,70 +179,69 @@ public:
   }
 
 private:
+  /// The state of one call of `place`.
+  struct placement {
+    log_offset first;
+    dedup_window& window;
+    log_time now;
+    log_time asked_at;
+    const event_finder* finder;
+    std::optional<event_batch> found = {}; ///< Its last answer.
+    std::vector<size_t> kept = {}; ///< The stored events, if it `has_holes_`.
+  };
+
   /// Returns `no_offset` for an original that waits in the SCHEDULE.
-  std::optional<log_offset> original_of(size_t i, const dedup_window& window,
-                                        log_time asked_at) const {
+  std::optional<log_offset> original_of(size_t i, const placement& at) const {
     if (!waits.empty() && i < waits.size() && waits[i])
       return storage::no_offset;
     if (!older_copies.empty() && older_copies[i])
       return older_copies[i];
-    auto original = window.find(prints[i], asked_at);
-    if (original && std::ranges::binary_search(lost_copies, *original))
+    auto original = at.window.find(prints[i], at.asked_at);
+    if (original && findings
+        && std::ranges::binary_search(findings->lost, *original))
       original.reset();
     return original;
   }
 
-  /// A conditional request is stored whole, or is a duplicate as a whole. The
-  /// gate knows its retries, so a later original belongs to another request.
-  bool may_place(append_result& part, size_t first, size_t end,
-                 const dedup_window& window, log_time asked_at) {
-    if (part.refusal || part.duplicates > 0)
-      return false;
-    auto request = static_cast<size_t>(&part - reply.parts.data());
-    size_t duplicates = 0;
-    log_offset newest;
-    for (auto i = first; i < end; ++i)
-      if (auto original = original_of(i, window, asked_at)) {
-        ++duplicates;
-        newest = std::max(newest, *original);
+  /// Stores the events from `begin` to `end` that are new, or none of them.
+  void place_request(append_result& part, size_t begin, size_t end,
+                     placement& at) {
+    for (auto i = begin; i < end; ++i)
+      if (auto original = original_of(i, at); !original) {
+        if (!only_finds)
+          keep(i, part, at);
+      } else if (is_other_event(i, *original, at)) {
+        return refuse_reused_id(part, {begin, i, end}, *original, at);
+      } else {
+        drop(*original, part, at);
       }
-    if (duplicates == 0
-        || (duplicates == end - first
-            && newest < conditions->requests[request].from))
-      return true;
-    settle_as_refused(request, reused_id(newest));
-    return false;
   }
 
-  void leave_out(size_t first) {
-    if (!std::exchange(has_holes_, true))
-      new_records_ = batch.slice(0, first).records();
-  }
-
-  void keep(size_t i, dedup_window& window, const fingerprint& print,
-            dedup_window::stamp when, append_result& part) {
-    if (window.enabled())
-      window.add(print, when);
+  void keep(size_t i, append_result& part, placement& at) {
+    auto offset = at.first + stored_;
+    if (at.window.enabled())
+      at.window.add(prints[i], {offset, at.now});
     if (part.stored++ == 0) {
-      part.first = when.at;
+      part.first = offset;
       part.has_offset = true;
     }
     ++stored_;
     if (has_holes_)
-      new_records_.append(batch.slice(i, i + 1).records());
+      at.kept.push_back(i);
   }
 
-  void drop(size_t i, log_offset original, append_result& part) {
-    auto has_offset = original != storage::no_offset;
-    if (part.duplicates++ == 0 && part.stored == 0) {
-      part.first = has_offset ? original : log_offset{};
-      part.has_offset = has_offset;
-    }
-    if (has_offset)
-      reply.durable_at = std::max(reply.durable_at, original + 1);
-    ++duplicates_;
-    leave_out(i);
-  }
+  struct event_in_request {
+    size_t begin;
+    size_t index;
+    size_t end;
+  };
+
+  bool may_place(append_result& part, size_t begin, size_t end, placement& at);
+  bool is_other_event(size_t i, log_offset original, placement& at) const;
+  void refuse_reused_id(append_result& part, event_in_request event,
+                        log_offset original, placement& at);
+  void drop(log_offset original, append_result& part, placement& at);
+  void begin_holes(placement& at);
 
   std::string new_records_; ///< Copied only if it `has_holes_`.
   bool has_holes_ = false;  ///< Some events of the batch are not stored.

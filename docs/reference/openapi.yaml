@@ -82,7 +82,8 @@ paths:
         space, and an unknown or empty parameter gets 400. A CloudEvent ignores these parameters.
 
         After 429 or 503, wait for `Retry-After`, and retry with the same source
-        and id. Duplicates within the dedup window are ignored.
+        and id. Duplicates within the dedup window are ignored. An event with a known source and id,
+        but another type, subject or data, gets 422.
       parameters:
         - $ref: "#/components/parameters/IfUnchangedFrom"
         - $ref: "#/components/parameters/ConflictFilter"
@@ -145,6 +146,8 @@ paths:
           $ref: "#/components/responses/UnsupportedMedia"
         "416":
           $ref: "#/components/responses/BeyondEnd"
+        "422":
+          $ref: "#/components/responses/IdReused"
         "507":
           $ref: "#/components/responses/NoSpace"
         default:
@@ -242,6 +245,8 @@ paths:
           $ref: "#/components/responses/UnsupportedMedia"
         "416":
           $ref: "#/components/responses/BeyondEnd"
+        "422":
+          $ref: "#/components/responses/IdReused"
         "507":
           $ref: "#/components/responses/NoSpace"
         default:
@@ -3500,10 +3505,23 @@ components:
             title: condition failed
             status: 412
             offset: "1207"
+    IdReused:
+      description: >-
+        The event at `offset` has the source and id of one in the request, but another type, subject
+        or data. There is no `offset` if both are in the request. Nothing was stored.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+          example:
+            type: /errors/id_reused
+            title: id reused
+            status: 422
+            offset: "1207"
     PartlyDuplicate:
       description: >-
-        With a condition: only some of the events are duplicates, or a different event has one of
-        the ids. Nothing was stored.
+        With a condition: some events are duplicates, but the request is not a retry of a stored
+        one. Nothing was stored.
       content:
         application/problem+json:
           schema:

@@ -79,6 +79,7 @@ struct index_run {
   uint64_t event_bytes = 0;   ///< The size of these events, roughly.
   index_secret secret = {};   ///< Of the fingerprints; a READER sets it.
   log_offset last_block = {}; ///< If its rows come from a fingerprint log.
+  std::vector<event_batch> events = {}; ///< Of the rows, only on request.
 
   log_offset end() const { return first + rows.size(); }
 

@@ -40,6 +40,15 @@ log_offset erased_set::skip_runs(log_offset at) const {
   return at;
 }
 
+std::optional<log_offset> erased_set::next(log_offset at) const {
+  std::optional<log_offset> found;
+  each_run({at, log_offset{UINT64_MAX}}, [&found](offset_range erased) {
+    found = erased.first;
+    return false;
+  });
+  return found;
+}
+
 uint64_t erased_set::count_runs(offset_range within) const {
   uint64_t count = 0;
   const auto& all = pages_->by_number;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -36,6 +37,9 @@ public:
 
   /// Returns the first offset from `at` on that is not erased.
   log_offset skip(log_offset at) const { return pages_ ? skip_runs(at) : at; }
+
+  /// Returns the first erased offset from `at` on, if there is one.
+  std::optional<log_offset> next(log_offset at) const;
 
   uint64_t count(offset_range within) const {
     return pages_ ? count_runs(within) : 0;

@@ -50,15 +50,16 @@ enum class ec : uint8_t {
   loop_detected,       ///< The event goes round in a loop.
   internal,            ///< eventd has a bug. Please report it.
   // Nodes send each other these numbers, so new ones are added here.
-  no_responders,   ///< No member of the group can take the call.
-  no_members,      ///< A call to all has found no member to take it.
-  reply_timeout,   ///< The deadline of the call has passed.
-  handler_error,   ///< The member that was called has failed.
-  outcome_unknown, ///< The call may or may not have been carried out.
-  fenced,          ///< The delivery or call is not this member's any more.
-  unauthorized,    ///< The caller has no valid token or certificate.
-  forbidden,       ///< No role allows it, or the target is not allowed.
+  no_responders,    ///< No member of the group can take the call.
+  no_members,       ///< A call to all has found no member to take it.
+  reply_timeout,    ///< The deadline of the call has passed.
+  handler_error,    ///< The member that was called has failed.
+  outcome_unknown,  ///< The call may or may not have been carried out.
+  fenced,           ///< The delivery or call is not this member's any more.
+  unauthorized,     ///< The caller has no valid token or certificate.
+  forbidden,        ///< No role allows it, or the target is not allowed.
   condition_failed, ///< A conflicting event has come since. It is at `offset`.
+  id_reused, ///< Another event has this source and id. It is at `offset`.
   // These never leave the node: see `public_code`.
   not_ready = 128, ///< The node or actor is starting, stopping or behind.
   not_attached,    ///< The queue does not know the receiver. Attach again.
@@ -128,13 +129,14 @@ inline constexpr auto error_table = std::to_array<error_row>({
   {ec::unauthorized, "unauthorized", false},
   {ec::forbidden, "forbidden", false},
   {ec::condition_failed, "condition_failed", false},
+  {ec::id_reused, "id_reused", false},
 });
 
 constexpr bool table_is_in_enum_order() {
   for (size_t i = 0; i < error_table.size(); ++i)
     if (static_cast<size_t>(error_table[i].code) != i)
       return false;
-  return error_table.size() == static_cast<size_t>(ec::condition_failed) + 1;
+  return error_table.size() == static_cast<size_t>(ec::id_reused) + 1;
 }
 static_assert(table_is_in_enum_order());
 

@@ -7,6 +7,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/try.hpp"
 #include "storage/read/entry_cache.hpp"
 #include "storage/state/shard_state.hpp"
 
@@ -26,6 +27,10 @@ constexpr uint32_t walked_entry_bytes_max = 16'384;
 /// Smaller entries are cheap to get from RocksDB's block cache, and caching
 /// each would slow a replay down.
 constexpr uint32_t cached_entry_bytes_min = 2'048;
+
+/// One call of `measure` ends after so many entries, or bytes that it has read.
+constexpr size_t measured_entries_max = 4'096;
+constexpr uint64_t measured_bytes_max = uint64_t{8} << 20;
 
 bool matches_row(const result<event_batch>& batch, const idx_place& place) {
   return batch && batch->first_offset == place.first
@@ -336,6 +341,55 @@ result<std::optional<idx_place>> channel_reader::last_place() {
   return *found ? std::optional{last} : std::nullopt;
 }
 
+/// A blank record keeps its length, so it makes no difference whether a reclaim
+/// came first. The events of a damaged entry count with their mean size.
+erased_piece
+channel_reader::measure_entry(const idx_place& place,
+                              const std::vector<offset_range>& ranges) {
+  erased_piece piece{{ranges.front().first, ranges.back().end}};
+  for (auto range : ranges)
+    piece.events += range.size();
+  event_batch entry;
+  if (piece.events < place.row.count)
+    if (auto loaded = load_entry(place, /*may_walk=*/false,
+                                 /*fills_caches=*/false))
+      entry = std::move(*loaded);
+  // The shares of all events add up to exactly these bytes.
+  auto shared_bytes = place.row.bytes - entry.records().size();
+  auto share_below
+    = [&](uint64_t index) { return shared_bytes * index / place.row.count; };
+  for (auto range : ranges) {
+    auto first = range.first - place.first;
+    auto end = range.end - place.first;
+    piece.bytes += share_below(end) - share_below(first);
+    if (!entry.empty())
+      piece.bytes += entry.slice(first, end).records().size();
+  }
+  return piece;
+}
+
+result<measured_erasures> channel_reader::measure(const erased_set& erased,
+                                                  log_offset from) {
+  EVENTD_TRY(look_up_start());
+  measured_erasures found{.next = erased.next(std::max(from, *start_))};
+  uint64_t read_bytes = 0;
+  for (size_t entries = 0; found.next && entries < measured_entries_max
+                           && read_bytes < measured_bytes_max;
+       ++entries) {
+    idx_place place;
+    if (auto is_written = EVENTD_TRY(find(*found.next, place)); !is_written)
+      break;
+    auto ranges = erased.ranges({place.first, place.end()});
+    if (!ranges.empty()) {
+      found.pieces.push_back(measure_entry(place, ranges));
+      if (found.pieces.back().events < place.row.count)
+        read_bytes += place.row.bytes;
+    }
+    found.next = erased.next(place.end());
+  }
+  return found;
+}
+
 result<trim_point> channel_reader::retain(const retention_limits& limits,
                                           channel_time now) {
   auto newest = last_place();
@@ -347,12 +401,16 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
     return limits.age_ms != 0
            && age_ms({x.row.logged_at, x.row.stored_at}, now) >= limits.age_ms;
   };
+  auto is_beyond_size = [&](const idx_place& x) {
+    auto bytes = bytes_end - x.row.bytes_below;
+    return limits.bytes != 0 && bytes > limits.bytes
+           && (!limits.erased_bytes_from
+               || bytes - limits.bytes > limits.erased_bytes_from(x.first));
+  };
   auto expired = [&](const idx_place& x) {
     if (limits.keep_from && x.end() > *limits.keep_from)
       return false;
-    return is_old(x)
-           || (limits.bytes != 0
-               && bytes_end - x.row.bytes_below > limits.bytes)
+    return is_old(x) || is_beyond_size(x)
            || (limits.events != 0 && last.end() - x.end() >= limits.events);
   };
   if (expired(last) && is_old(last))

@@ -4,11 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "storage/log/log_clock.hpp"
+#include "storage/model/erased_sizes.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -25,6 +27,8 @@ struct retention_limits {
   uint64_t bytes = 0;
   uint64_t events = 0; ///< At least so many stay, unless another limit applies.
   std::optional<log_offset> keep_from = {}; ///< No limit removes these events.
+  /// Returns the bytes from an offset on that do not count. May be null.
+  std::function<uint64_t(log_offset)> erased_bytes_from = nullptr;
 };
 
 /// Where a trim to a new start would leave a channel.
@@ -75,6 +79,11 @@ public:
   /// Where retention puts the start, seen from `now`.
   result<trim_point> retain(const retention_limits& limits, channel_time now);
 
+  /// Measures the first events of a set, from an offset on. It stops after a
+  /// bounded amount of work, and before events whose rows are not written yet.
+  /// @errors `ec::corrupt_record` (of `idx`), `ec::io_error`
+  result<measured_erasures> measure(const erased_set& erased, log_offset from);
+
   /// Returns the row of the entry that holds this offset, if it is readable.
   result<std::optional<idx_place>> place_of(log_offset offset);
 
@@ -87,6 +96,8 @@ public:
 private:
   /// @param count how many of the entry's events the read takes
   bool is_worth_caching(const idx_place& place, uint64_t count) const;
+  erased_piece measure_entry(const idx_place& place,
+                             const std::vector<offset_range>& ranges);
   /// Returns some events of an entry, and checks their records.
   result<event_batch> load_part(const idx_place& place, log_offset from,
                                 log_offset end, bool may_walk);

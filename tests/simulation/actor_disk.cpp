@@ -232,8 +232,11 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
     [](atom::locate, const channel_info&, log_time, log_offset, log_offset)
       -> caf::result<log_offset> { return caf::make_error(ec::internal); },
     [](atom::plan_trim, const channel_info&, const channel_settings&,
-       channel_time) -> caf::result<trim_plan> {
+       channel_time, const erased_space&) -> caf::result<trim_plan> {
       return caf::make_error(ec::internal);
+    },
+    [](atom::read, const channel_info&, const erased_query&) {
+      return storage::measured_erasures{};
     },
     [](atom::plan_dedup, const window_query&) { return window_plan{}; },
     [](atom::read, const rows_query&) { return storage::index_run{}; },

@@ -45,6 +45,9 @@ var (
 	// ErrConditionFailed means that PublishIf has stored nothing, because a
 	// conflicting event came first. It wraps a *Conflict.
 	ErrConditionFailed = &Error{Name: "condition_failed"}
+	// ErrIDReused means that nothing was stored, because another event has the
+	// same source and ID. It wraps a *Conflict, unless both are in one batch.
+	ErrIDReused = &Error{Name: "id_reused"}
 	// ErrFenced means that another process has joined with the member's ID.
 	ErrFenced = &Error{Name: "fenced"}
 	// ErrNotFound means that there is no such channel, group or member.
@@ -172,9 +175,10 @@ func errorOf(status int, body []byte) *Error {
 		e.Err = &Failure{Code: p.Code, Message: p.Message}
 	case ErrReplyTimeout.Name:
 		e.Err = context.DeadlineExceeded
-	case ErrConditionFailed.Name:
-		offset, _ := p.Offset.Int64()
-		e.Err = &Conflict{offset}
+	case ErrConditionFailed.Name, ErrIDReused.Name:
+		if offset, err := p.Offset.Int64(); err == nil {
+			e.Err = &Conflict{offset}
+		}
 	}
 	return e
 }

@@ -99,7 +99,7 @@ export class EventdError extends Error {
   status: number;
   /** The part of the request that is wrong, or a reason such as `Drained`. */
   field?: string;
-  /** For `condition_failed`: the offset of the first conflicting event. */
+  /** For `condition_failed` and `id_reused`: the offset of the other event. */
   offset?: number;
   /** For `handler-error`: the member that failed, and its own error code. */
   member?: string;

@@ -43,6 +43,7 @@ constexpr exit_code exit_code_of(ec code) {
   case ec::method_not_allowed:
   case ec::already_exists:
   case ec::conflict:
+  case ec::id_reused:
   case ec::epoch_mismatch:
   case ec::overloaded:
   case ec::unauthorized:

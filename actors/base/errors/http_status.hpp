@@ -44,6 +44,7 @@ constexpr unsigned http_status(ec code) {
     return 416;
   case ec::invalid_resource: // As Kubernetes answers: understood, not valid.
   case ec::immutable_field:
+  case ec::id_reused:
     return 422;
   case ec::overloaded:
     return 429;

@@ -58,7 +58,7 @@ using conditional_actor = caf::typed_actor<
   // request that was stored before is answered as duplicates. Of several
   // requests, those that need a search or a refusal are left undecided.
   // Fails as an append does, or: condition_failed; conflict (a duplicate only
-  // in part); epoch_mismatch, offset_trimmed, offset_out_of_range,
+  // in part); id_reused; epoch_mismatch, offset_trimmed, offset_out_of_range,
   // corrupt_record (it cannot know); invalid_request (it takes no conditions).
   caf::replies_to<atom::append_if, event_batch,
                   append_conditions>::with<std::vector<append_result>>>;

@@ -64,7 +64,7 @@ struct rows_query {
   /// Only the last row needs to be complete. Of the others, the low 64 bits of
   /// the fingerprints are enough.
   bool is_brief = false;
-  bool reads_log = false;     ///< It reads the events, and not their index.
+  bool reads_log = false;     ///< The answer has the events, too.
   bool skips_damage = false;  ///< Unreadable events count as missing.
   log_offset near_block = {}; ///< As in the last answer; it saves a search.
 };

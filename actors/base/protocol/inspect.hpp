@@ -56,4 +56,7 @@ EVENTD_PAYLOAD(resource_response);
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::stored_read_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::channel_place)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::trim_plan)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::erased_space)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::erased_query)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::storage::measured_erasures)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::call_address)

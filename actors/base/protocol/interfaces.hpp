@@ -59,8 +59,9 @@ using channel_actor = caf::typed_actor<
   // Fails: overloaded, no_space, not_leader, not_ready, timeout (outcome
   // unknown).
   caf::replies_to<atom::append, event_batch>::with<append_result>,
-  // The same for requests that came together: all are taken or none, and each
-  // is answered for itself.
+  // The same for publishers' requests that came together: all are admitted or
+  // none, and each is answered for itself. Only these are compared with their
+  // originals, so one may be refused with id_reused.
   caf::replies_to<atom::append,
                   joined_append>::with<std::vector<append_result>>,
   // Reads committed events in offset order; empty at the end of the log.
@@ -91,8 +92,11 @@ using reader_actor = caf::typed_actor<
   caf::replies_to<atom::locate, channel_info, log_time, log_offset,
                   log_offset>::with<log_offset>,
   // Where the settings put the channel's start, seen from this time.
-  caf::replies_to<atom::plan_trim, channel_info, channel_settings,
-                  channel_time>::with<trim_plan>,
+  caf::replies_to<atom::plan_trim, channel_info, channel_settings, channel_time,
+                  erased_space>::with<trim_plan>,
+  // Fails: corrupt_record, io_error.
+  caf::replies_to<atom::read, channel_info,
+                  erased_query>::with<storage::measured_erasures>,
   // These two load a dedup window. The second fails: corrupt_record, io_error.
   caf::replies_to<atom::plan_dedup, window_query>::with<window_plan>,
   caf::replies_to<atom::read, rows_query>::with<storage::index_run>,

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "storage/log/clock_steps.hpp"
-#include "storage/model/erased_set.hpp"
+#include "storage/model/erased_sizes.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/scheduled.hpp"
 #include "storage/model/units.hpp"
@@ -70,10 +70,28 @@ struct channel_place {
   storage::removal_record removal;
   bool has_fingerprint_log = false;
   storage::erased_set erased;
+  storage::erased_sizes erased_sizes;
   std::string erased_keys; ///< The row of `actors::erased_keys`.
   std::string seal;        ///< The row of `actors::seal_gate`.
   std::string holds;       ///< The row of `actors::log_holds`.
   std::vector<std::string> spilled; ///< The rows of `actors::spill_store`.
+};
+
+/// A channel's erased events, as far as retention needs them.
+struct erased_space {
+  storage::erased_set offsets = {};
+  /// May be null.
+  std::shared_ptr<const storage::erased_sizes> sizes = nullptr;
+
+  uint64_t bytes_from(log_offset first) const {
+    return sizes ? sizes->bytes_from(first, offsets) : 0;
+  }
+};
+
+/// Asks how many bytes the first of these events have in the log.
+struct erased_query {
+  storage::erased_set offsets;
+  log_offset from = {};
 };
 
 /// Where retention puts a channel's start.

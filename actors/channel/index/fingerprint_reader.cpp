@@ -86,6 +86,8 @@ result<index_run> fingerprint_reader::read_rows(const rows_query& query) {
       end = std::min(end, next->first);
   }
   auto run = read_log({from, end}, hasher_);
+  if (run && !query.reads_log)
+    run->events.clear();
   // The next request finds them among the removed events.
   return !run && run.error() == ec::offset_trimmed ? index_run{from} : run;
 }
@@ -108,9 +110,8 @@ fingerprint_reader::read_index(storage::offset_range range, bool is_brief) {
 result<index_run> fingerprint_reader::read_log(storage::offset_range range,
                                                const event_hasher& hasher) {
   index_run run{.first = range.first, .secret = hasher.secret()};
-  std::vector<event_batch> batches;
   auto done = log_.read(range.first, range.end, answered_rows_max,
-                        hashed_bytes_max, batches);
+                        hashed_bytes_max, run.events);
   if (!done && done.error() == ec::corrupt_record && skips_damage_) {
     auto damage = done.error().damage.value_or(damaged_place{});
     run.first
@@ -118,7 +119,7 @@ result<index_run> fingerprint_reader::read_log(storage::offset_range range,
   } else if (!done) {
     return done.error();
   }
-  for (const auto& batch : batches)
+  for (const auto& batch : run.events)
     hasher.add_rows(batch, run);
   return run;
 }

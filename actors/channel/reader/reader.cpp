@@ -30,6 +30,11 @@ std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
+storage::channel_reader log_of(const reader_state& state,
+                               const channel_info& channel) {
+  return {*state.database, channel.shard, channel.id, channel_label(channel)};
+}
+
 fingerprint_reader fingerprints_of(const reader_state& state,
                                    const channel_info& channel) {
   return {*state.database, state.index.get(), state.entries.get(), channel};
@@ -99,12 +104,14 @@ result<log_chunk> reader_state::give(const damaged_place& place) const {
 
 result<trim_plan> reader_state::retain(const channel_info& channel,
                                        const channel_settings& settings,
-                                       channel_time now) const {
-  storage::channel_reader from{*database, channel.shard, channel.id,
-                               channel_label(channel)};
+                                       channel_time now,
+                                       const erased_space& erased) const {
+  auto from = log_of(*this, channel);
   storage::retention_limits keep{
     static_cast<uint64_t>(settings.retention_age_ms), settings.retention_bytes,
     settings.retention_events, settings.keep_from};
+  keep.erased_bytes_from
+    = [&erased](log_offset first) { return erased.bytes_from(first); };
   auto point = from.retain(keep, now);
   if (!point)
     return point.error();
@@ -292,6 +299,14 @@ caf::result<next_block> answer_block(reader_state& state,
   });
 }
 
+caf::result<storage::measured_erasures>
+answer_sizes(reader_state& state, const channel_info& channel,
+             const erased_query& what) {
+  return state.answer<storage::measured_erasures>([&state, channel, what] {
+    return log_of(state, channel).measure(what.offsets, what.from);
+  });
+}
+
 reader_actor::behavior_type
 reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
   return {
@@ -301,17 +316,17 @@ reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
     },
     [self](atom::locate, const channel_info& channel, log_time when,
            log_offset first, log_offset end) {
-      return self->state.answer<log_offset>([self, channel, when, first, end] {
-        storage::channel_reader from{*self->state.database, channel.shard,
-                                     channel.id, channel_label(channel)};
-        return from.locate(when, first, end);
-      });
+      return self->state.answer<log_offset>(
+        [=] { return log_of(self->state, channel).locate(when, first, end); });
     },
     [self](atom::plan_trim, const channel_info& channel,
-           const channel_settings& settings, channel_time now) {
-      return self->state.answer<trim_plan>([self, channel, settings, now] {
-        return self->state.retain(channel, settings, now);
-      });
+           const channel_settings& settings, channel_time now,
+           const erased_space& erased) {
+      return self->state.answer<trim_plan>(
+        [=] { return self->state.retain(channel, settings, now, erased); });
+    },
+    [self](atom::read, const channel_info& channel, const erased_query& what) {
+      return answer_sizes(self->state, channel, what);
     },
     [self](atom::plan_dedup, const window_query& what) {
       return fingerprints_of(self->state, what.channel).plan_window(what);

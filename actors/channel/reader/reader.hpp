@@ -44,8 +44,8 @@ struct reader_state {
                           uint64_t bytes_max) const;
   result<state_chunk> fetch_state(const state_request& what);
   result<trim_plan> retain(const channel_info& channel,
-                           const channel_settings& settings,
-                           channel_time now) const;
+                           const channel_settings& settings, channel_time now,
+                           const erased_space& erased) const;
   /// What another node mends itself with. Is never mended before.
   result<log_chunk> give(const damaged_place& place) const;
 

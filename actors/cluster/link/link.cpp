@@ -3,6 +3,7 @@
 
 #include "actors/cluster/link/link.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,7 +18,6 @@
 #include "actors/base/protocol/interfaces.hpp"
 #include "actors/base/protocol/workloads.hpp"
 #include "actors/cluster/link/link_bytes.hpp"
-#include "actors/cluster/link/older_nodes.hpp"
 #include "actors/cluster/link/refusal.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
@@ -57,30 +57,13 @@ call_address read_address(byte_reader& in) {
   return x;
 }
 
-void put_failure(std::string& out, const failure& x) {
-  put_varint(out, static_cast<uint64_t>(public_code(x.code)));
-  put_string(out, x.detail);
-  put_string(out, x.reason_or_field());
-  // One number stands for both, and the field tells which it is.
-  put_varint(out, x.offset || x.partitions > 0 ? 1 : 0);
-  put_varint(out, x.offset.value_or(x.partitions));
-}
-
-failure read_failure(byte_reader& in) {
-  failure x;
-  auto code = in.varint();
-  // A newer node may know more of them.
-  x.code = code < error_table.size() ? static_cast<ec>(code) : ec::internal;
-  x.detail = in.string();
-  auto word = in.string();
-  (is_reason(word) ? x.reason : x.field) = word;
-  auto has_number = in.varint() != 0;
-  auto number = in.varint();
-  if (has_number && x.field == "partition")
-    x.partitions = static_cast<uint32_t>(number);
-  else if (has_number)
-    x.offset = number;
-  return x;
+/// 0.14 cannot read the refusal of one joined publish, and would answer 202.
+bool has_reused_id(call_name call, const caf::message& answer) {
+  using results = std::vector<append_result>;
+  return call.verb == atom::append::value && answer.match_elements<results>()
+         && std::ranges::any_of(answer.get_as<results>(0), [](const auto& x) {
+              return x.refusal && *x.refusal == ec::id_reused;
+            });
 }
 
 /// How long the answer may take. Unit: ms.
@@ -339,6 +322,11 @@ void link_actor::send_answer(caf::mailbox_element& what) {
                     {ec::not_ready, "the actor ended before it answered"});
     return refuse(from.node, from.call, from_caf(why));
   }
+  auto version = wiring_.outlet->version(from.node);
+  if (version < feature::v0_15 && has_reused_id(from.name, content))
+    return refuse(from.node, from.call,
+                  {ec::timeout, "one of several publishes that came together "
+                                "was refused; send yours again"});
   auto out = begin(peer_message::answer, from.call);
   auto is_handle = content.match_elements<channel_actor>()
                    || content.match_elements<subscription_actor>();
@@ -346,7 +334,7 @@ void link_actor::send_answer(caf::mailbox_element& what) {
     static_cast<char>(is_handle ? answer_kind::handle : answer_kind::message));
   if (!is_handle
       && !put_message(home_system(), out, from.name, call_part::answer,
-                      std::move(content), wiring_.outlet->version(from.node)))
+                      std::move(content), version))
     return refuse(from.node, from.call,
                   {ec::internal, "an answer cannot be sent to another node"});
   // The request has been carried out, so the error must leave that open.
@@ -366,7 +354,11 @@ std::shared_ptr<const std::string> refusal_of(uint64_t call,
 }
 
 void link_actor::refuse(uint64_t node, uint64_t call, const failure& why) {
-  wiring_.outlet->send(node, refusal_of(call, why));
+  auto told = why;
+  // 0.14 would answer 500 to a code that it does not know. This one is a 422.
+  if (why == ec::id_reused && wiring_.outlet->version(node) < feature::v0_15)
+    told.code = ec::invalid_resource;
+  wiring_.outlet->send(node, refusal_of(call, told));
 }
 
 void link_actor::close() {

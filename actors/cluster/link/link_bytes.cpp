@@ -11,6 +11,7 @@
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
 
+#include "actors/cluster/link/older_nodes.hpp"
 #include "actors/cluster/link/short_forms.hpp"
 #include "storage/model/words.hpp"
 
@@ -46,9 +47,35 @@ failure unreadable_message(const char* what) {
           std::string{"cannot read a message from another node: "} + what};
 }
 
+void put_failure(std::string& out, const failure& x) {
+  storage::put_varint(out, static_cast<uint64_t>(public_code(x.code)));
+  storage::put_string(out, x.detail);
+  storage::put_string(out, x.reason_or_field());
+  // One number stands for both, and the field tells which it is.
+  storage::put_varint(out, x.offset || x.partitions > 0 ? 1 : 0);
+  storage::put_varint(out, x.offset.value_or(x.partitions));
+}
+
+failure read_failure(storage::byte_reader& in) {
+  failure x;
+  auto code = in.varint();
+  // A newer node may know more of them.
+  x.code = code < error_table.size() ? static_cast<ec>(code) : ec::internal;
+  x.detail = in.string();
+  auto word = in.string();
+  (is_reason(word) ? x.reason : x.field) = word;
+  auto has_number = in.varint() != 0;
+  auto number = in.varint();
+  if (has_number && x.field == "partition")
+    x.partitions = static_cast<uint32_t>(number);
+  else if (has_number)
+    x.offset = number;
+  return x;
+}
+
 bool put_message(caf::actor_system& system, std::string& out, call_name call,
                  call_part part, caf::message x, uint32_t version) {
-  if (version >= feature::short_forms && put_short_form(out, x))
+  if (version >= feature::short_forms && put_short_form(out, x, version))
     return true;
   auto tail = to_wire(call, part, x, version);
   std::vector<char> bytes;

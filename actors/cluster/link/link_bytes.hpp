@@ -10,6 +10,7 @@
 #include <caf/message.hpp>
 
 #include "actors/cluster/link/translation.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/error.hpp"
 
 /// Serialises the messages that actors send to other nodes. Threads: any.
@@ -17,6 +18,9 @@ namespace eventd::actors {
 
 /// Returns the error for bytes from another node that cannot be read.
 failure unreadable_message(const char* what);
+
+void put_failure(std::string& out, const failure& x);
+failure read_failure(storage::byte_reader& in);
 
 /// Appends the message as a node of this protocol version reads it. Returns
 /// false if it has a type that CAF cannot write.

@@ -9,7 +9,9 @@
 #include <caf/make_message.hpp>
 
 #include "actors/base/protocol/atoms.hpp"
+#include "actors/base/protocol/features.hpp"
 #include "actors/base/protocol/messages.hpp"
+#include "actors/cluster/link/link_bytes.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
@@ -20,6 +22,9 @@ using storage::byte_reader, storage::put_varint;
 
 constexpr uint8_t append_mark = 0xf0;
 constexpr uint8_t results_mark = 0xf1;
+
+/// In place of `has_offset`: a failure follows.
+constexpr uint64_t refusal_follows = 2;
 
 void put_append(std::string& out, const joined_append& x) {
   constexpr size_t head_bytes = 16;
@@ -46,14 +51,20 @@ std::optional<caf::message> read_append(byte_reader in) {
                            joined_append{std::move(*events), std::move(sizes)});
 }
 
-void put_results(std::string& out, const std::vector<append_result>& results) {
+void put_results(std::string& out, const std::vector<append_result>& results,
+                 uint32_t version) {
   storage::put_fixed(out, results_mark);
   put_varint(out, results.size());
   for (const auto& x : results) {
     put_varint(out, x.first.value);
     put_varint(out, x.stored);
     put_varint(out, x.duplicates);
-    put_varint(out, x.has_offset ? 1 : 0);
+    if (x.refusal && version >= feature::v0_15) {
+      put_varint(out, refusal_follows);
+      put_failure(out, *x.refusal);
+    } else {
+      put_varint(out, x.has_offset ? 1 : 0);
+    }
   }
 }
 
@@ -64,7 +75,10 @@ std::optional<caf::message> read_results(byte_reader in) {
     x.first = log_offset{in.varint()};
     x.stored = static_cast<uint32_t>(in.varint());
     x.duplicates = static_cast<uint32_t>(in.varint());
-    x.has_offset = in.varint() != 0;
+    auto flag = in.varint();
+    x.has_offset = flag != 0;
+    if (flag == refusal_follows)
+      x.refusal = std::make_shared<const failure>(read_failure(in));
   }
   if (!in.at_end())
     return std::nullopt;
@@ -73,11 +87,11 @@ std::optional<caf::message> read_results(byte_reader in) {
 
 } // namespace
 
-bool put_short_form(std::string& out, const caf::message& x) {
+bool put_short_form(std::string& out, const caf::message& x, uint32_t version) {
   if (x.match_elements<atom::append, joined_append>())
     put_append(out, x.get_as<joined_append>(1));
   else if (x.match_elements<std::vector<append_result>>())
-    put_results(out, x.get_as<std::vector<append_result>>(0));
+    put_results(out, x.get_as<std::vector<append_result>>(0), version);
   else
     return false;
   return true;

@@ -27,6 +27,13 @@ public:
 
   const storage::shard_state& state() const { return state_; }
 
+  storage::erased_sizes erased_sizes_of(const storage::channel_row& row) const {
+    using storage::erased_sizes;
+    return row.erased.empty() ? erased_sizes{}
+                              : erased_sizes::decode(state_.cursor_of(
+                                  erased_sizes::row_of(row.id)));
+  }
+
   /// Takes the committed entries out of the log, and answers their proposers.
   /// @param wants_more for the answers, as in `proposed`
   /// @returns true if the state has changed and the actor has not failed
@@ -168,7 +175,28 @@ public:
 
 private:
   void meter(const storage::channel_row& row) const {
-    meter(row, row.bytes_end - row.bytes_below + row.scheduled.bytes);
+    auto bytes = row.bytes_end - row.bytes_below;
+    if (!row.erased.empty())
+      if (auto found = erased_bytes_.find(row.id); found != erased_bytes_.end())
+        bytes -= std::min(bytes, found->second);
+    meter(row, bytes + row.scheduled.bytes);
+  }
+
+  /// Call it when the channel's start or its `erased_sizes` may have changed.
+  void meter_anew(const storage::channel_row& row) {
+    if (auto bytes = erased_sizes_of(row).bytes_from(row.start, row.erased))
+      erased_bytes_[row.id] = bytes;
+    else
+      erased_bytes_.erase(row.id);
+    meter(row);
+  }
+
+  void note_cursors(const storage::put_cursors& cursors) {
+    for (const auto& cursor : cursors.rows)
+      if (cursor.subscription_uid.starts_with(
+            storage::erased_sizes::row_prefix))
+        if (const auto* row = state_.channel(cursor.channel))
+          meter_anew(*row);
   }
 
   void meter(const storage::channel_row& row, uint64_t bytes) const {
@@ -180,9 +208,10 @@ private:
 
   void measure_channels() {
     uint64_t live_bytes = 0;
+    erased_bytes_.clear();
     for (const auto& [id, row] : state_.channels()) {
       live_bytes += row.bytes_end - row.bytes_below;
-      meter(row);
+      meter_anew(row);
     }
     start_.restart(live_bytes);
     if (shard_ == shard_id{0})
@@ -291,7 +320,7 @@ private:
     watchers_.tell_resource(*command, index, state_);
     if (auto* trim = std::get_if<storage::trim_channel>(&*command)) {
       if (auto* row = state_.channel(trim->id)) {
-        meter(*row);
+        meter_anew(*row);
         if (wiring_.index && has_unrecorded_events(*row))
           wiring_.index->feed.note_unrecorded(row->id);
         held_.after_write([this, id = row->id, start = row->start] {
@@ -303,6 +332,8 @@ private:
       }
     } else if (auto* erase = std::get_if<storage::erase_events>(&*command)) {
       publish_erase(erase->id);
+    } else if (auto* cursors = std::get_if<storage::put_cursors>(&*command)) {
+      note_cursors(*cursors);
     } else if (auto* open = std::get_if<storage::open_channel>(&*command)) {
       if (auto* row = state_.channel(open->id))
         wiring_.rules->set_channel_start(shard_, open->id, row->start);
@@ -310,6 +341,7 @@ private:
       held_.after_write([rules = wiring_.rules, shard = shard_,
                          id = close->id] { rules->close_channel(shard, id); });
       wiring_.tail->drop(close->id);
+      erased_bytes_.erase(close->id);
       queue_.block(close->id);
       queue_.block_schedule(close->id);
     } else if (auto change = storage::version_in(payload)) {
@@ -361,6 +393,8 @@ private:
   proposal_queue& queue_;
   shard_watchers& watchers_;
   storage::shard_state state_;
+  /// Of the channels that have any. They count in no quota.
+  std::unordered_map<channel_id, uint64_t> erased_bytes_;
   held_rows held_;
   bool has_timer_ = false; ///< For `held_`.
   start_planner start_{wiring_.start_distance};

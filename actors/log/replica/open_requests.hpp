@@ -76,6 +76,7 @@ public:
         answer.has_fingerprint_log
           = blocks != nullptr && storage::is_fingerprint_log(blocks->name);
         answer.erased = row->erased;
+        answer.erased_sizes = applier.erased_sizes_of(*row);
         if (!request.is_for_schedule)
           answer.erased_keys
             = state.cursor_of(storage::erased_keys_row(request.channel));

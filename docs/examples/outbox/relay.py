@@ -56,7 +56,7 @@ while True:
     db.rollback()
     print(f"{len(rows)} rows not published: {status} {why}", file=sys.stderr)
     limit = max(len(rows) // 2, 1)  # Narrows down a bad row, or a large batch.
-    if status != 413 and "/errors/invalid_event" not in why:
+    if status not in (413, 422) and "/errors/invalid_event" not in why:
         time.sleep(1)
     elif len(rows) == 1:
         sql.execute("UPDATE outbox SET error = %s WHERE seq = %s",

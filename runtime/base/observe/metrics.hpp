@@ -39,8 +39,8 @@ inline constexpr std::string_view metrics_media_type
 /// Threads: any.
 class channel_publishes {
 public:
-  static constexpr std::array<unsigned, 9> statuses{202, 400, 404, 413, 415,
-                                                    429, 500, 503, 507};
+  static constexpr std::array<unsigned, 10> statuses{202, 400, 404, 413, 415,
+                                                     422, 429, 500, 503, 507};
 
   /// Counts one. A status that is not listed counts as 500.
   void count(unsigned status);

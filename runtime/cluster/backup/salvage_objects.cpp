@@ -26,6 +26,7 @@
 #include "runtime/cluster/backup/salvage.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/state/failure_rows.hpp"
+#include "storage/model/erased_sizes.hpp"
 #include "storage/state/removal_record.hpp"
 #include "storage/state/rescue.hpp"
 
@@ -104,6 +105,8 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
   auto is_same = channel.moved(channel.row.end) == channel.row.end;
   if (name.starts_with("clock/"))
     return is_same ? row.cursor : "";
+  if (name.starts_with(storage::erased_sizes::row_prefix))
+    return ""; // The channel measures them again.
   if (name.starts_with(storage::removal_record::row_prefix)) {
     auto record = storage::removal_record::decode(row.cursor);
     record.end

@@ -84,6 +84,7 @@ struct append_joiner::group {
       add_condition(*options.condition, own.size());
     if (options.when)
       when = std::make_unique<later_options>(*options.when);
+    message.sizes = {static_cast<uint32_t>(own.size())};
     message.events = std::move(own);
   }
 
@@ -267,16 +268,12 @@ void append_joiner::send(group_ptr batch) {
 
 task<> append_joiner::send_patiently(group_ptr batch) {
   outcome stored = std::vector<append_result>{};
-  if (batch->records) {
+  if (!batch->when) {
     stored = co_await bus_.ask_channel<std::vector<append_result>>(
       batch->key, append_v, batch->message);
   } else {
-    const auto& events = batch->message.events;
-    auto asking
-      = batch->when
-          ? publish_later(bus_, batch->key, events, *batch->when)
-          : bus_.ask_channel<append_result>(batch->key, append_v, events);
-    auto one = co_await std::move(asking);
+    auto one = co_await publish_later(bus_, batch->key, batch->message.events,
+                                      *batch->when);
     if (one)
       stored->push_back(std::move(*one));
     else

@@ -22,7 +22,7 @@ void close_for(websocket& socket, const failure& why) {
     code = close_code::no_channel;
   else if (why == ec::forbidden || why == ec::unauthorized)
     code = lock_out_code(why);
-  else if (why.offset || why.partitions > 0)
+  else if ((why.offset && why != ec::id_reused) || why.partitions > 0)
     code = close_code::gap;
   socket.close(code, why.detail);
 }

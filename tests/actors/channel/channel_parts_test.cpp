@@ -38,7 +38,7 @@ struct pipeline_world : actor_fixture {
 
   /// Returns the number of events in the entry.
   uint32_t propose() {
-    return storage::decode_events_header(appends.next_entry({})).value().count;
+    return storage::decode_events_header(*appends.next_entry({})).value().count;
   }
 
   /// Returns the offset of each new answer, or "!" for a refusal.
@@ -76,6 +76,41 @@ TEST_CASE("an append keeps its new events, and answers each request for itself",
   CHECK(parts[3].first == log_offset{6});
   CHECK(parts[3].stored == 1);
   CHECK(parts[3].duplicates == 2);
+}
+
+TEST_CASE("a publish that reuses an id gives its offsets to the next request",
+          "[actors][channel]") {
+  dedup_window window{1'000, 100};
+  std::string records;
+  for (std::string_view event : {"a1", "b1", "b1", "a2", "c1", "c2", "b3"})
+    add_event(records, event.substr(0, 1), std::string{event.substr(1)});
+  pending_append x{open_events(std::move(records), 7)};
+  x.sizes = {1, 3, 2, 1};
+  x.is_publish = true;
+  x.place(log_offset{5}, window, log_time{1});
+  const auto& parts = x.reply.parts;
+  REQUIRE((parts[1].refusal && parts[2].refusal));
+  CHECK(parts[1].refusal->offset == 5U);
+  CHECK(parts[1].refusal->field == "[2].id");
+  CHECK_FALSE(parts[2].refusal->offset.has_value());
+  CHECK(parts[3].first == log_offset{6});
+  CHECK(x.stored_events()[1].data() == "3");
+  CHECK(x.duplicates() == 0);
+  CHECK(x.reply.durable_at == log_offset{7});
+  CHECK(window.size() == 2);
+}
+
+TEST_CASE_METHOD(pipeline_world, "a pipeline finds its uncommitted events",
+                 "[actors][channel]") {
+  push(append_of("ab"));
+  CHECK(propose() == 2);
+  push(append_of("c"));
+  push(append_of("ade"));
+  std::string found;
+  for (log_offset at; at < log_offset{6}; ++at)
+    if (auto events = appends.events_around(at); !events.empty())
+      found += events[at - events.first_offset].id();
+  CHECK(found == "abcde");
 }
 
 TEST_CASE("an append that only finds leaves the dedup window as it is",
@@ -140,7 +175,7 @@ TEST_CASE_METHOD(pipeline_world,
     return appends.should_propose();
   };
   REQUIRE(offer());
-  auto bytes = appends.next_entry({}).size();
+  auto bytes = appends.next_entry({})->size();
   appends.settle_entry(bytes, wants_more);
   size_t entries = 0;
   for (; entries <= most && offer(); ++entries)

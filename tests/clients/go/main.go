@@ -273,7 +273,9 @@ func answerTo(c command, err error) line {
 	}
 	answer := line{"id": c.ID, "error": refusal.Name, "message": err.Error()}
 	var conflict *eventd.Conflict
-	if errors.Is(err, eventd.ErrConditionFailed) && errors.As(err, &conflict) {
+	hasOffset := errors.Is(err, eventd.ErrConditionFailed) ||
+		errors.Is(err, eventd.ErrIDReused)
+	if hasOffset && errors.As(err, &conflict) {
 		answer["offset"] = conflict.Offset
 	}
 	var failure *eventd.Failure

@@ -97,7 +97,7 @@ def ms(time: datetime | None) -> int | None:
 def answer_of(error: Exception) -> Command:
     if not isinstance(error, eventd.Error):
         return dict(error="invalid_request", message=str(error))
-    if isinstance(error, eventd.ConditionFailed):
+    if isinstance(error, (eventd.ConditionFailed, eventd.IdReused)):
         return dict(error=error.type, offset=error.offset)
     if isinstance(error, eventd.HandlerError):
         return dict(error=error.type, code=error.code, message=error.message)

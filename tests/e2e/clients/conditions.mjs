@@ -62,6 +62,15 @@ async function conflictsAreNamed(trial) {
   await until(() => trial.caller.log, /h: .*eventdoffset/);
 }
 
+async function reusedIdIsReported({ at, caller }) {
+  await at.createChannel('once');
+  const publish = (data) => caller.ask('publish', { channel: 'once', key: 'k', data });
+  has(await publish({ n: 1 }), fine);
+  has(await publish({ n: 1 }), fine);
+  has(await publish({ n: 2 }), { error: 'id_reused', offset: 0 });
+  has(await at.get('/metrics'), new RegExp(`channel="${at.namespace}/once",code="422"} 1$`, 'm'));
+}
+
 async function newestAreRead(trial) {
   const { history, append } = await newChannel(trial, 'long');
   const { at, caller } = trial;
@@ -167,6 +176,7 @@ async function retriesAreStoredOnce(trial, node) {
 export async function eventsAreStored(trial, [node]) {
   await trial.start({ urls: [node.url] });
   await conflictsAreNamed(trial);
+  await reusedIdIsReported(trial);
   await newestAreRead(trial);
   await nobodyOverdraws(trial, 10);
   await retriesAreStoredOnce(trial, node);

@@ -176,6 +176,14 @@ it('a refused row is parked with its reason, and can be sent again', async (t, s
   assert.deepEqual(await shop.newNumbers(), [7]);
 });
 
+it('a row with the id of another event is parked, and the others go on', async (t, shop) => {
+  const id = '00000000-0000-0000-0000-000000000001';
+  await shop.sql(insert(1, 10), `UPDATE outbox SET id = '${id}' WHERE data->'n' IN ('3', '7')`);
+  shop.startRelay(t);
+  assert.deepEqual(await shop.newNumbers(), range(10, 1).filter((n) => n !== 7));
+  has(await shop.sql('SELECT error FROM outbox'), /id_reused/);
+});
+
 it('a second relay passes the rows that the first one holds', async (t, shop) => {
   const proxy = await startSilentProxy(t, shop.node);
   await shop.sql(insert(1, 3));

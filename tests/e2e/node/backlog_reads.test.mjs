@@ -135,8 +135,9 @@ for (const { options = soakOnly, bytes, batch, count } of backlogs) {
       await at.publish([event('new')]);
       const loaded = bytesRead(at.node);
       has(loaded - before, (read) => read < (size < indexRunBytes ? 2 * size : size / 4));
-      // A duplicate costs the batch of its original, and no more.
-      await at.publish([event(0)]);
+      // A known id costs the batch of its original, and no more.
+      has(await at.http('POST', `/${at.channel}`, event(0), { 'content-type': 'application/cloudevents+json' }),
+        { status: 422, body: { offset: '0' } });
       has(bytesRead(at.node) - loaded, (read) => read < 2 * batch * size / count + (256 << 10));
     });
     for (const [name, { prefetch, maxPriority }] of Object.entries(queues)) {

@@ -107,7 +107,7 @@ test('a backup under load has all that was acknowledged, and subscriptions and s
   const restored = await all(copy);
   assert.ok(restored.length >= before);
   assert.deepEqual(restored, original.slice(0, restored.length));
-  await copy.publish([event(0), event('new')]); // The first is a duplicate.
+  await copy.publish([event(0, { data: { n: 0 } }), event('new')]); // The first is a duplicate.
   await areCopied(copy, [...restored, event('new')]);
   has((await sink.wait(3)).map((x) => String(x.body)), ['a', 'b', 'c']);
   has(pluck(await all(copy, 'lines'), 'data'), ['a', 'b', 'c']);

@@ -116,8 +116,8 @@ const lookups = {
   },
   'the trace of the oldest event': async (at) => has(await at.get('brokers/b/trace?id=0'), { event: { offset: 0 } }),
   'the first publish, which loads the dedup window,': async (at) => has(
-    await at.http('POST', '/npm/brokers/b', [order(0)], { 'content-type': 'application/cloudevents-batch+json' }),
-    { status: 202, headers: { 'eventd-duplicates': '1' } }),
+    await at.http('POST', '/npm/brokers/b', [event(0)], { 'content-type': 'application/cloudevents-batch+json' }),
+    { status: 422, body: { offset: '0' } }),
 };
 
 const triggerFilters = {

@@ -21,6 +21,7 @@ export async function publishOnConditions(scene) {
     await at.expect(409, id, { type, body: [first, third], ...from(2) });
     await at.expect(410, id, { type, body: [third], ...from(0, epoch + 1) });
     has(await at.expect(412, id, { type, body: [third], ...from(1) }), { offset: '1' });
+    has(await at.expect(422, id, { type, body: [{ ...second, type: 'other' }] }), { offset: '1' });
     await at.expect(416, id, { type, body: [third], ...from(99) });
   }
   has(await at.expect(200, 'readEvents', { last: 1, filter: 'subject=s' }), [{ id: second.id }]);

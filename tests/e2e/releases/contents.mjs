@@ -293,7 +293,7 @@ parts.lookups = {
     await at.publish([parcel(107)], 'parcels');
   },
   async check(at) {
-    has(await longWindow.duplicatesIn(at, [parcel(7), parcel(107), parcel(157)], 'parcels'), 2);
+    has(await longWindow.duplicatesIn(at, [parcel(7, { data: '.'.repeat(27_000) }), parcel(107), parcel(157)], 'parcels'), 2);
     for (const [filter, ids] of [["subject = 'parcel-7'", [7, 57, 107, 157]], ["id = '79'", [79]], ["type = 'rare'", [7]]])
       has(await at.get(`channels/parcels/events?from=earliest&filter=${encodeURIComponent(filter)}`), withIds(...ids));
     has(await at.get('channels/parcels/trace?id=57'), { event: { offset: 57 } });

@@ -7,8 +7,8 @@ from ._calls import Result, Results
 from ._client import Client
 from ._condition import Condition
 from ._errors import (ConditionFailed, Error, Failure, Gap, HandlerError,
-                      MemberGone, NoResponders, OutcomeUnknown, ReplyTimeout,
-                      Unreachable)
+                      IdReused, MemberGone, NoResponders, OutcomeUnknown,
+                      ReplyTimeout, Unreachable)
 from ._event import Event
 from ._follow import Follower
 from ._handlers import Context
@@ -19,8 +19,8 @@ from ._roster import Change, MemberInfo, Roster, Watcher
 
 __all__ = [
     "Change", "Client", "Condition", "ConditionFailed", "Context", "Error",
-    "Event", "Failure", "Follower", "Gap", "HandlerError", "History", "Member",
-    "MemberGone", "MemberInfo", "NoResponders", "OutcomeUnknown", "Published",
-    "ReplyTimeout", "Result", "Results", "Roster", "Scheduled", "Unreachable",
-    "Watcher",
+    "Event", "Failure", "Follower", "Gap", "HandlerError", "History",
+    "IdReused", "Member", "MemberGone", "MemberInfo", "NoResponders",
+    "OutcomeUnknown", "Published", "ReplyTimeout", "Result", "Results",
+    "Roster", "Scheduled", "Unreachable", "Watcher",
 ]

@@ -71,6 +71,16 @@ class ConditionFailed(Error):
         return int(self.problem["offset"])
 
 
+class IdReused(Error):
+    """Another event has this source and id, so nothing was stored."""
+
+    @property
+    def offset(self) -> int | None:
+        """The offset of that event, or None if it is in the same batch."""
+        offset = self.problem.get("offset")
+        return None if offset is None else int(offset)
+
+
 class Gap(Error):
     """Events have left the channel before this reader got them."""
 
@@ -116,6 +126,7 @@ _CLASSES: dict[str, type[Error]] = {
     "reply-timeout": ReplyTimeout,
     "outcome-unknown": OutcomeUnknown,
     "condition_failed": ConditionFailed,
+    "id_reused": IdReused,
     "offset_trimmed": Gap,
     "epoch_mismatch": Gap,
 }

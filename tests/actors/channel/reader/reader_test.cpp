@@ -45,7 +45,7 @@ struct reader_world : node_fixture {
     auto now = log_time{static_cast<uint64_t>(wall_ms())};
     auto x = ask<trim_plan>(reader, atom::plan_trim_v, orders,
                             channel_settings{age_ms, bytes, n, 0},
-                            channel_time{now, now});
+                            channel_time{now, now}, erased_space{});
     REQUIRE(x.code() == ec::none);
     return x.value();
   }

@@ -476,6 +476,16 @@ TEST_CASE_METHOD(wire_world,
                                      {{}, 0, 1, {}, false}};
   check(call_part::answer, caf::make_message(results),
         "\xf1\2\x81\1\2\3\1\0\0\1\0"s);
+  // Only 0.15 reads the refusal of one request.
+  results = {{.refusal = std::make_shared<failure>(ec::id_reused, "why", 7U)}};
+  auto answer = caf::make_message(results);
+  CHECK(bytes(call_part::answer, answer, feature::v0_15 - 1)
+        == "\xf1\1\0\0\0\1"s);
+  auto read = read_short_form(bytes(call_part::answer, answer, feature::v0_15));
+  auto refusal = read.value().get_as<std::vector<append_result>>(0)[0].refusal;
+  REQUIRE(refusal);
+  CHECK(*refusal == ec::id_reused);
+  CHECK(refusal->offset == 7U);
 }
 
 } // namespace eventd::actors
