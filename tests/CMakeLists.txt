@@ -68,6 +68,8 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/months_model.hpp
     simulation/months_run.cpp
     simulation/months_run.hpp
+    simulation/months_subscriber.cpp
+    simulation/months_subscriber.hpp
     simulation/months_test.cpp
     simulation/months_user.cpp
     simulation/months_user.hpp

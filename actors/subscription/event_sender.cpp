@@ -419,8 +419,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   if (has_failed)
     failures_.note_failure(sent, outcome, wiring_.wall_ms());
   watch_.on_outcome(sent.step.leg);
-  auto fate = window_.on_outcome(sent.step, outcome, ended_us / 1'000,
-                                 static_cast<uint32_t>(random_() % 1'001),
+  auto fate = window_.on_outcome(sent.step, outcome, ended_us / 1'000, chance(),
                                  has_failed && outlives_retention(sent));
   note_fate(sent, outcome.receipt, fate);
   const auto* waiting = has_failed ? window_.find(sent.step.offset) : nullptr;

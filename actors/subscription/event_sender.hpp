@@ -50,6 +50,7 @@ public:
   }
 
 private:
+  uint32_t chance() { return static_cast<uint32_t>(random_() % 1'001); }
   bool may_trust_buffer() const;
   void make_attempt(const delivery_step& step);
   using attempt_map = std::map<uint64_t, open_attempt>;

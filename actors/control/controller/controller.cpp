@@ -244,9 +244,7 @@ controller_node_actor::behavior_type controller(controller_self self,
       return x->change_for_other(std::move(change.request));
     },
     [x](atom::lookup, const std::string& name) { return x->lookup(name); },
-    [x](atom::report, source_report& report) {
-      x->sources.take(std::move(report));
-    },
+    [x](atom::report, source_report& y) { x->sources.take(std::move(y)); },
     [x](atom::report, workload_report& report) {
       x->workloads.take(std::move(report));
     },

@@ -191,6 +191,21 @@ term_task<> reconciler::move_log(pending_change& change) {
   co_return done;
 }
 
+namespace {
+
+/// Lets the runner of the kind check an edit against what runs elsewhere.
+term_task<> ask_runner(controller_core& core, const resource_kind& kind,
+                       const stored_document& current, edit& planned) {
+  auto* owner = core.runner_of(kind);
+  if (owner && planned.created)
+    co_return co_await owner->admit(kind, planned);
+  if (owner && current.document && planned.action == edit_action::put)
+    co_return co_await owner->admit_change(kind, *current.document, planned);
+  co_return {};
+}
+
+} // namespace
+
 /// Plans the change, stores it, and waits until it is in effect.
 term_task<> reconciler::edit_object(pending_change& change) {
   const auto& request = change.request;
@@ -219,11 +234,7 @@ term_task<> reconciler::edit_object(pending_change& change) {
   auto is_marked = row && row->deleting;
   auto is_due = is_due_for_removal(row);
   EVENTD_CO_TRY(co_await guard_events(change, current.document, *planned));
-  if (auto* owner = core_.runner_of(*change.kind); owner && planned->created)
-    EVENTD_CO_TRY(co_await owner->admit(*change.kind, *planned));
-  else if (owner && current.document && planned->action == edit_action::put)
-    EVENTD_CO_TRY(
-      co_await owner->admit_change(*change.kind, *current.document, *planned));
+  EVENTD_CO_TRY(co_await ask_runner(core_, *change.kind, current, *planned));
   response.warnings = planned->warnings;
   response.created = change.is_new = planned->created;
   if (request.dry_run) {

@@ -227,6 +227,24 @@ resolution source_runner::find_dead_letter_sink(child& x,
   return found;
 }
 
+/// What the plan asks the context goes into `mark`.
+source_context source_runner::context_of(child& x, const source_order& order,
+                                         const std::string& sink_uri,
+                                         const std::string& log,
+                                         uint64_t& mark) {
+  auto context = context_for(sink_uri, log, core.wiring.outlets);
+  context.sink_is_log = !order.channel.empty() || !order.engine_log.empty();
+  context.sink_is_queue
+    = !log.empty() && named_by(kind_role::log, log).kind == &queue_kind;
+  context.find = [&](const reference& to) { return look_up(x, to, mark); };
+  context.runs_subject = [&](const json::object& binding) {
+    auto is_run = runs_subject(binding);
+    mix(mark, is_run ? "run" : "not run");
+    return is_run;
+  };
+  return context;
+}
+
 /// Builds the order for the object, and restarts the SOURCE if it differs.
 void source_runner::order(child& x, const resource_kind& kind,
                           const json::object& document) {
@@ -249,17 +267,8 @@ void source_runner::order(child& x, const resource_kind& kind,
   made.dedup_warning = warning_of_retries(core.table, kind, document);
   mix(mark,
       sink.uri + sink.reason + made.engine_log + log + made.dedup_warning);
-  auto context = context_for(sink.uri, log, core.wiring.outlets);
-  context.sink_is_log = !made.channel.empty() || !made.engine_log.empty();
-  context.sink_is_queue
-    = !log.empty() && named_by(kind_role::log, log).kind == &queue_kind;
-  context.find = [&](const reference& to) { return look_up(x, to, mark); };
-  context.runs_subject = [&](const json::object& binding) {
-    auto is_run = runs_subject(binding);
-    mix(mark, is_run ? "run" : "not run");
-    return is_run;
-  };
-  auto plan = kind.read_source(document, context);
+  auto plan
+    = kind.read_source(document, context_of(x, made, sink.uri, log, mark));
   if (plan) {
     x.plan = *plan;
     made.delivery = x.plan->delivery;

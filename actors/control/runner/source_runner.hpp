@@ -87,6 +87,9 @@ private:
              const std::optional<caf::error>& why) override;
   void refresh_bindings(const stored_object& x, const table_row& before);
   bool runs_subject(const json::object& binding) const;
+  source_context context_of(child& x, const source_order& order,
+                            const std::string& sink_uri, const std::string& log,
+                            uint64_t& mark);
   void order(child& x, const resource_kind& kind, const json::object& document);
   std::optional<json::object> look_up(child& x, const reference& to,
                                       uint64_t& mark);

@@ -25,8 +25,8 @@
 #include "runtime/base/net/clock.hpp"
 #include "runtime/cluster/backup/salvage.hpp"
 #include "storage/model/calendar.hpp"
-#include "storage/state/failure_rows.hpp"
 #include "storage/model/erased_sizes.hpp"
+#include "storage/state/failure_rows.hpp"
 #include "storage/state/removal_record.hpp"
 #include "storage/state/rescue.hpp"
 
