@@ -78,7 +78,8 @@ public:
         return append(batch, work_kind::move);
       },
       [this](atom::deliver, const std::string& space, event_batch& batch) {
-        return append_delivered(space, batch);
+        auto is_own = space == host_.info().namespace_name;
+        return append(batch, is_own ? work_kind::delivery : work_kind::import);
       },
       [this](atom::copy, bool is_accepted, event_batch& batch) {
         return append_if_read(batch, is_accepted);
@@ -126,13 +127,6 @@ private:
     if (batch.empty())
       return append_result{appends_.next_offset(), 0, 0};
     return accept<append_result>(pending_append{std::move(batch)}, kind);
-  }
-
-  caf::result<append_result> append_delivered(const std::string& space,
-                                              event_batch& batch) {
-    holds_.note_delivery(batch);
-    auto is_own = space == host_.info().namespace_name;
-    return append(batch, is_own ? work_kind::delivery : work_kind::import);
   }
 
   caf::result<append_result> append_if_read(event_batch& batch,

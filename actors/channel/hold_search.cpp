@@ -10,6 +10,7 @@
 #include "actors/base/filter/filter.hpp"
 #include "actors/base/protocol/inquiry.hpp"
 #include "actors/channel/failed_runs.hpp"
+#include "actors/channel/lineage.hpp"
 #include "storage/state/failure_rows.hpp"
 
 namespace eventd::actors {
@@ -80,7 +81,10 @@ void hold_search::take_cursors(
     auto needs = cursors[i].empty()
                    ? cursor_needs{}
                    : host_.wiring().needs_of(cursors[i], host_.info().epoch);
-    hold(needs.pending, hold_reason::pending, all[i].get());
+    // A seek to the end of the held events would then go backwards.
+    auto is_stuck = needs.retried_until > query_.end;
+    hold(needs.pending, is_stuck ? hold_reason::retrying : hold_reason::pending,
+         all[i].get());
     if (needs.lacking.end > query_.first)
       hold(needs.lacking.first, hold_reason::failed, all[i].get());
     failures_.insert(known.extract(all[i]->uid));
@@ -173,16 +177,18 @@ bool hold_search::is_taken(const event_view& event, log_offset offset) {
       continue;
     if (!filter)
       filter = who->filter ? who->filter() : nullptr;
-    if (!*filter || (*filter)->matches(event))
+    if (mark_of(filter->get()) == needs.filter_mark
+        && (!*filter || (*filter)->matches(event)))
       return true;
   }
   return false;
 }
 
 void hold_search::find_dead_letter(log_offset from) {
-  auto end = std::min(found_.floor, query_.dead_letters_end);
+  // The consumers of a queue or an exchange have taken its dead letters.
+  auto end = host_.settings().keep_from ? from : found_.floor;
   for (const auto& each : followers_)
-    if (!each.who->filter)
+    if (!each.who->filter && each.needs.filter_mark == 0)
       end = std::min(end, each.needs.start);
   if (from >= end)
     return begin_copying();
@@ -192,40 +198,40 @@ void hold_search::find_dead_letter(log_offset from) {
     return begin_copying();
   }
   auto count = std::min<uint64_t>(end - from, limits::read_events_max);
-  read({from, static_cast<uint32_t>(count), limits::entry_bytes_max},
-       [this](const read_result& events) {
-         for (const auto& batch : events.batches)
-           for (size_t i = 0; i < batch.size(); ++i)
-             if (auto at = batch.first_offset + i; at < found_.floor
-                                                   && is_dead_letter(batch[i])
-                                                   && !is_taken(batch[i], at))
-               hold(at, hold_reason::dead_letters, nullptr);
-         find_dead_letter(events.next);
-       });
+  read(
+    {from, static_cast<uint32_t>(count), limits::entry_bytes_max},
+    [this](const read_result& events) {
+      for (const auto& batch : events.batches)
+        for (size_t i = 0; i < batch.size(); ++i)
+          if (auto at = batch.first_offset + i;
+              at < found_.floor && batch[i].find("knativeerrordest")
+              && !is_taken(batch[i], at))
+            hold(at, hold_reason::dead_letters, nullptr);
+      find_dead_letter(events.next);
+    },
+    [this](log_offset damaged) {
+      hold(damaged, hold_reason::damaged, nullptr);
+      begin_copying();
+    });
 }
 
-/// It steps over a damaged event, which nobody could deliver either.
-void hold_search::read(read_request request,
-                       std::function<void(const read_result&)> then) {
-  auto next = request.from + 1;
-  auto is_single = request.events_max == 1;
+/// Damage is no reason to go on, because a replica may yet repair it.
+void hold_search::read(const read_request& request, const read_handler& on_read,
+                       const std::function<void(log_offset)>& on_damage) {
   host_.ask(channel_actor{host_.self()}, atom::read_v, request)
     .then(
-      [this, then, next](read_result& events) {
+      [this, on_read, from = request.from](const read_result& events) {
+        if (events.next <= from)
+          return std::exchange(then_, {})(std::nullopt);
         for (const auto& batch : events.batches)
           read_bytes_ += batch.records().size();
-        events.next = std::max(events.next, next);
-        then(events);
+        on_read(events);
       },
-      [this, then, next, is_single, request](const caf::error& why) mutable {
-        if (from_caf(why) != ec::corrupt_record)
-          return std::exchange(then_, {})(std::nullopt);
-        request.events_max = 1;
-        if (!is_single)
-          return read(request, then);
-        read_result nothing;
-        nothing.next = next;
-        then(nothing);
+      [this, on_damage, from = request.from](const caf::error& why) {
+        if (from_caf(why) == ec::corrupt_record)
+          on_damage(from);
+        else
+          std::exchange(then_, {})(std::nullopt);
       });
 }
 
@@ -262,14 +268,17 @@ void hold_search::copy_next(size_t index) {
     found_.is_partial = true;
     return hold_failed(query_.end);
   }
-  read({offset, 1, 1}, [this, index, offset](const read_result& events) {
-    auto has_event = !events.batches.empty()
-                     && events.batches.front().first_offset == offset
-                     && !log_.erased().contains(offset);
-    if (has_event && !spill_.add(events.batches.front()))
-      return hold_failed(offset);
-    copy_next(index + 1);
-  });
+  read(
+    {offset, 1, 1},
+    [this, index, offset](const read_result& events) {
+      auto has_event = !events.batches.empty()
+                       && events.batches.front().first_offset == offset
+                       && !log_.erased().contains(offset);
+      if (has_event && !spill_.add(events.batches.front()))
+        return hold_failed(offset);
+      copy_next(index + 1);
+    },
+    [this](log_offset damaged) { hold_failed(damaged); });
 }
 
 /// Ends the search. The failed events from this offset on stay in the log.

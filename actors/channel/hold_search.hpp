@@ -14,10 +14,6 @@
 
 namespace eventd::actors {
 
-inline bool is_dead_letter(const event_view& event) {
-  return event.find("knativeerrordest").has_value();
-}
-
 /// Finds the first event that the default retention must not remove. It reads
 /// the stored cursors and failed events of the log's subscriptions, looks for
 /// dead letters that none of them has, and copies failed events out of the way.
@@ -27,7 +23,6 @@ public:
   struct query {
     log_offset first; ///< A limit of the user removes the events below it.
     log_offset end;   ///< The default retention would remove those below it.
-    log_offset dead_letters_end; ///< No later event is a dead letter.
     bool is_event_store = false;
   };
 
@@ -81,7 +76,9 @@ private:
   void begin_copying();
   void copy_next(size_t index);
   void hold_failed(log_offset from);
-  void read(read_request request, std::function<void(const read_result&)> then);
+  using read_handler = std::function<void(const read_result&)>;
+  void read(const read_request& request, const read_handler& on_read,
+            const std::function<void(log_offset)>& on_damage);
 
   const channel_host& host_;
   const committed_log& log_;

@@ -7,6 +7,7 @@
 #include <array>
 #include <charconv>
 
+#include "actors/base/filter/filter.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -116,6 +117,10 @@ uint64_t lineage_hash(uint64_t seed,
 uint64_t visit_mark(std::string_view namespace_name, std::string_view channel,
                     bool is_dead_letter) {
   return lineage_hash(is_dead_letter ? 1 : 0, {namespace_name, channel});
+}
+
+uint64_t mark_of(const event_filter* filter) {
+  return filter ? lineage_hash(0, {filter->text()}) : 0;
 }
 
 } // namespace eventd::actors

@@ -97,4 +97,9 @@ uint64_t lineage_hash(uint64_t seed,
 uint64_t visit_mark(std::string_view namespace_name, std::string_view channel,
                     bool is_dead_letter);
 
+class event_filter; // actors/base/filter/filter.hpp
+
+/// Identifies a filter in every build and on every node. Null has the mark 0.
+uint64_t mark_of(const event_filter* filter);
+
 } // namespace eventd::actors

@@ -7,34 +7,13 @@
 #include <utility>
 
 #include "actors/channel/event_selector.hpp"
-#include "storage/model/bytes.hpp"
 #include "storage/state/command.hpp"
 #include "storage/state/removal_record.hpp"
 
 namespace eventd::actors {
 
-std::string log_holds::notes::encode() const {
-  std::string row;
-  storage::put_varint(row, (is_event_store ? 1U : 0U)
-                             | (has_dead_letters ? 2U : 0U));
-  storage::put_varint(row, plain_from ? plain_from->value + 1 : 0);
-  return row;
-}
-
-log_holds::notes log_holds::notes::decode(std::string_view row) {
-  storage::byte_reader in{row};
-  auto flags = in.varint();
-  auto plain_from = in.varint();
-  if (!in.ok())
-    return {};
-  return {(flags & 1U) != 0, (flags & 2U) != 0,
-          plain_from == 0 ? std::nullopt
-                          : std::optional{log_offset{plain_from - 1}}};
-}
-
 void log_holds::start(const channel_place& place) {
-  notes_ = log_.in_memory() ? notes{.plain_from = log_offset{0}}
-                            : notes::decode(place.holds);
+  is_event_store_ = !place.holds.empty();
   for (const auto& row : place.spilled)
     spill_.load(row);
   log_.spilled = spill_.events();
@@ -43,16 +22,8 @@ void log_holds::start(const channel_place& place) {
 }
 
 void log_holds::note_condition() {
-  if (!std::exchange(notes_.is_event_store, true))
+  if (!std::exchange(is_event_store_, true))
     store();
-}
-
-void log_holds::note_delivery(const event_batch& events) {
-  for (size_t i = 0; i < events.size() && !notes_.has_dead_letters; ++i)
-    if (is_dead_letter(events[i])) {
-      notes_.has_dead_letters = true;
-      store();
-    }
 }
 
 result<void> log_holds::admit_publish() const {
@@ -86,28 +57,15 @@ void log_holds::apply_strict_limits(log_offset first) {
 void log_holds::search(log_offset first, log_offset end,
                        hold_search::handler then) {
   apply_strict_limits(first);
-  // The consumers of a queue or an exchange have taken its dead letters.
-  auto has_consumers = host_.settings().keep_from.has_value();
-  if (!notes_.plain_from && !has_consumers
-      && host_.wiring().members.all_speak(feature::v0_15)) {
-    notes_.plain_from = log_.end();
-    has_new_notes_ = true;
-  }
-  auto dead_letters_end = notes_.has_dead_letters
-                            ? log_.end()
-                            : notes_.plain_from.value_or(log_.end());
-  was_event_store_ = notes_.is_event_store;
-  search_.run(
-    {first, end, has_consumers ? log_offset{0} : dead_letters_end,
-     notes_.is_event_store},
-    [this, then](std::optional<hold_search::finding> found) {
-      if (!found
-          || !(spill_.has_changes() || has_new_notes_ || open_stores_ > 0))
-        return then(std::move(found));
-      store([then, found](const result<raft_index>& stored) {
-        then(stored ? found : std::nullopt);
-      });
-    });
+  was_event_store_ = is_event_store_;
+  search_.run({first, end, is_event_store_},
+              [this, then](std::optional<hold_search::finding> found) {
+                if (!found || !(spill_.has_changes() || open_stores_ > 0))
+                  return then(std::move(found));
+                store([then, found](const result<raft_index>& stored) {
+                  then(stored ? found : std::nullopt);
+                });
+              });
 }
 
 void log_holds::report(std::vector<log_holder> holders, const trim_plan& kept,
@@ -177,18 +135,19 @@ void log_holds::erase_copies(const erase_selection& selection,
 // -- the rows -----------------------------------------------------------------
 
 void log_holds::store_if_changed() {
-  if (has_new_notes_ || spill_.has_changes())
+  if (must_store_ || spill_.has_changes())
     store();
 }
 
 /// Proposes directly, so that the rows precede whatever the channel proposes
 /// next. `then` gets a success only if all earlier changes are durable too.
 void log_holds::store(const store_handler& then) {
-  has_new_notes_ = false;
+  must_store_ = false;
   if (log_.in_memory())
     return then ? then(raft_index{}) : void();
   auto id = host_.info().id;
-  storage::put_cursors command{{{storage::holds_row(id), id, notes_.encode()}}};
+  storage::put_cursors command{
+    {{storage::holds_row(id), id, is_event_store_ ? "1" : ""}}};
   std::vector<size_t> numbers;
   for (auto& [number, bytes] : spill_.take_changes()) {
     command.rows.push_back(
@@ -201,7 +160,7 @@ void log_holds::store(const store_handler& then) {
     --open_stores_;
     if (!stored) {
       ++failed_stores_;
-      has_new_notes_ = true;
+      must_store_ = true;
       for (auto number : numbers)
         spill_.put_back(number);
     } else if (failed_stores_ != failed_before) {

@@ -9,8 +9,8 @@
 namespace eventd::actors {
 
 /// Makes the default retention wait for the events that are still needed. It
-/// stores what a `hold_search` must know of the channel and the copies that it
-/// makes, and reports who holds how much.
+/// stores whether the channel is an event store, and the copies that a
+/// `hold_search` makes. It also reports who holds how much.
 class log_holds {
 public:
   log_holds(const channel_host& host, committed_log& log)
@@ -18,9 +18,8 @@ public:
 
   void start(const channel_place& place);
 
-  /// Call these before the events are proposed.
+  /// Call it before the events of a conditional append are proposed.
   void note_condition();
-  void note_delivery(const event_batch& events);
 
   bool has_copies() const { return spill_.size() > 0; }
 
@@ -36,7 +35,7 @@ public:
 
   /// Whether nothing has happened that the last search should have known.
   bool is_current() const {
-    return search_.is_current() && was_event_store_ == notes_.is_event_store;
+    return search_.is_current() && was_event_store_ == is_event_store_;
   }
 
   /// @param kept where the log is going to start
@@ -53,19 +52,6 @@ public:
   void store_if_changed();
 
 private:
-  /// On disk, as varints: [flags: 1 an event store, 2 dead letters][plain_from
-  /// + 1, or 0].
-  struct notes {
-    bool is_event_store = false;
-    bool has_dead_letters = false;
-    /// Unless it `has_dead_letters`, none came from here on. An older eventd
-    /// has not watched for them, so the events before it must be searched.
-    std::optional<log_offset> plain_from;
-
-    std::string encode() const;
-    static notes decode(std::string_view row);
-  };
-
   using store_handler = std::function<void(const result<raft_index>&)>;
 
   void apply_strict_limits(log_offset first);
@@ -73,8 +59,8 @@ private:
 
   const channel_host& host_;
   committed_log& log_;
-  notes notes_;
-  bool has_new_notes_ = false;
+  bool is_event_store_ = false;
+  bool must_store_ = false;      ///< The last write has failed.
   bool was_event_store_ = false; ///< When the last search began.
   uint64_t failed_stores_ = 0;
   size_t open_stores_ = 0;

@@ -38,9 +38,11 @@ public:
   /// Call it when a subscription is active, or a publisher is refused. A holder
   /// may then let go, which nothing else would report.
   void check_holders_soon() {
-    constexpr int64_t soon_ms = 2'000;
-    if (log_.held().holders.empty() || is_busy_)
+    const auto& holders = log_.held().holders;
+    if (holders.empty() || is_busy_
+        || holders.front().reason == hold_reason::conditions)
       return;
+    int64_t soon_ms = holders.front().has_only_copies ? 10'000 : 2'000;
     due_ms_ = std::min(due_ms_, host_.now_ms() + soon_ms);
     host_.tick_in(soon_ms);
   }

@@ -37,10 +37,11 @@ void memory_log::trim(const limits& keep, log_time now) {
 std::pair<log_offset, uint64_t>
 memory_log::expired(uint64_t age_ms, log_offset keep_from, log_time now) const {
   std::pair<log_offset, uint64_t> found{start_, 0};
-  for (const auto& [batch, logged_at] : items_) {
+  for (const auto& [batch, logged_at, blank_bytes] : items_) {
     if (batch.end_offset() > keep_from || logged_at.value + age_ms > now.value)
       break;
-    found = {batch.end_offset(), found.second + batch.records().size()};
+    found.first = batch.end_offset();
+    found.second += batch.records().size() - blank_bytes;
   }
   return found;
 }

@@ -16,7 +16,7 @@ namespace {
 auto selected_marks(const source_position& position,
                     const inquiry_request& request) {
   // A mark has 48 bits for an offset.
-  constexpr uint64_t offset_max = (uint64_t{1} << 48U) - 1;
+  static constexpr uint64_t offset_max = (uint64_t{1} << 48U) - 1;
   auto bound = [&position](uint64_t offset) {
     return position.parked().lower_bound(
       failed_mark(std::min(offset, offset_max)));

@@ -21,7 +21,8 @@ constexpr uint64_t setting_spans_from = uint64_t{1} << 48;
 constexpr uint64_t first_number_kind = 3;
 constexpr std::array numbers_in_spans{
   &cursor_history::unlisted, &cursor_history::filter_generation,
-  &cursor_history::overtaken_end, &cursor_history::denied_ms};
+  &cursor_history::overtaken_end, &cursor_history::denied_ms,
+  &cursor_history::failures_version};
 
 /// `first` holds the kind and mark of a setting, and `end` its offset plus 1.
 std::vector<cursor_history::span>
@@ -245,7 +246,14 @@ cursor_needs needs_of_cursor(std::string_view bytes, incarnation epoch) {
     needs.start = log_offset{UINT64_MAX};
   else if (history.state_at(0) == event_state::before_start)
     needs.start = log_offset{history.spans.front().end};
-  needs.failure_counts = {stored->given_up, history.listed, history.unlisted};
+  needs.start = std::max(needs.start, log_offset{history.filter_from});
+  needs.filter_mark = history.filter_mark;
+  if (!stored->waiting.empty() && stored->waiting.front().offset == stored->low
+      && !stored->done.empty())
+    needs.retried_until = stored->done.back().end;
+  // An older eventd does not count the versions.
+  needs.failure_counts = {stored->given_up, history.listed + history.unlisted,
+                          history.failures_version};
   for (const auto& span : history.spans)
     if (history.lacking > 0
         && (span.state == event_state::failed

@@ -99,6 +99,7 @@ public:
       here.written = host_.shard_time();
     history_.listed = failures_.listed.size();
     history_.unlisted = failures_.unlisted.size();
+    history_.failures_version += failures_.has_changes() ? 1 : 0;
     auto marks = window_.marks(now);
     history_.overtaken_end = marks.overtaken_end.value;
     history_.denied_ms

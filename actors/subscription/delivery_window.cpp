@@ -521,10 +521,8 @@ event_fate delivery_window::on_outcome(const delivery_step& sent,
   if (!outcome.hints.is_of_one_member)
     judge_target(sent, was_probe, classify(spec_.delivery, attempt), outcome,
                  now_ms);
-  auto is_hopeless = is_old && sent.is_overtaken && is_endless(sent.leg)
-                     && sent.leg != delivery_leg::dead_letter
-                     && sent.attempt >= old_event_attempts_min
-                     && !postpones(outcome);
+  auto is_hopeless = is_old && sent.is_overtaken && !postpones(outcome)
+                     && sent.attempt >= old_event_attempts_min;
   return on_failed(*event, attempt, outcome, now_ms, is_hopeless);
 }
 

@@ -144,7 +144,7 @@ public:
   /// Takes how an attempt ended.
   /// @param chance_permille 0 to 1000, drawn for this call
   /// @param is_old the event keeps the default retention waiting, so it is not
-  ///   retried without a limit while the target accepts others
+  ///   retried further while the target accepts others
   event_fate on_outcome(const delivery_step& sent,
                         const delivery_outcome& outcome, int64_t now_ms,
                         uint32_t chance_permille, bool is_old = false);
@@ -348,8 +348,10 @@ private:
                        const delivery_outcome& outcome, int64_t now_ms,
                        bool is_hopeless);
   bool is_overtaken(const tracked_event& event) const {
+    auto leg = event.leg == delivery_leg::reply ? delivery_leg::reply
+                                                : delivery_leg::subscriber;
     return event.attempts > 0
-           && accepted_turn_[index_of(event.leg)] > event.failed_turn;
+           && accepted_turn_[index_of(leg)] > event.failed_turn;
   }
   bool has_bad_reply(delivery_leg leg, const delivery_outcome& outcome) const;
   void judge_target(const delivery_step& sent, bool was_probe, verdict judged,

@@ -279,8 +279,10 @@ void subscription_state::note_filter() {
   if (!placed_ || !spec_.is_complete)
     return;
   if (auto mark = reader_.filter_mark();
-      std::exchange(history_.filter_mark, mark) != mark)
+      std::exchange(history_.filter_mark, mark) != mark) {
     history_.filter_from = window_.touched().value;
+    window_.touch(); // Retention judges dead letters by the stored filter.
+  }
   history_.filter_from
     = std::max(history_.filter_from, reader_.earlier_filters_end().value);
 }

@@ -10,7 +10,6 @@
 
 #include "actors/channel/event_hasher.hpp"
 #include "actors/channel/event_index.hpp"
-#include "actors/channel/lineage.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 
@@ -55,10 +54,6 @@ void take_every_event(log_offset from, const read_result& read,
 }
 
 } // namespace
-
-uint64_t mark_of(const event_filter* filter) {
-  return filter ? lineage_hash(0, {filter->text()}) : 0;
-}
 
 void subscription_filter::configure(
   const std::shared_ptr<const event_filter>& filter) {

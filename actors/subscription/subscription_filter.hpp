@@ -10,14 +10,12 @@
 
 #include "actors/base/filter/paced_filter.hpp"
 #include "actors/base/protocol/messages.hpp"
+#include "actors/channel/lineage.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
 
 namespace eventd::actors {
-
-/// Identifies a filter in every build and on every node. Null has the mark 0.
-uint64_t mark_of(const event_filter* filter);
 
 /// Passes the events that match a subscription's filter from the log to its
 /// window. Threads: one. Blocking: never.

@@ -59,7 +59,7 @@ inline std::string seal_row(channel_id channel) {
 
 inline constexpr std::string_view holds_prefix = "holds/";
 
-/// Names the cursor row that says what the default retention must keep.
+/// Names the cursor row that a channel has once it is an event store.
 inline std::string holds_row(channel_id channel) {
   return std::string{holds_prefix} + std::to_string(channel.value);
 }

@@ -23,7 +23,8 @@ std::string_view without_plural(std::string_view run_name) {
 
 std::string_view word_of(hold_reason reason) {
   constexpr auto words = std::to_array<std::string_view>(
-    {"Pending", "Failed", "DeadLetters", "ConditionalPublish"});
+    {"Pending", "Failed", "DeadLetters", "ConditionalPublish", "Retrying",
+     "Damaged"});
   auto i = static_cast<size_t>(reason);
   return i < words.size() ? words[i] : "Unknown";
 }
@@ -37,6 +38,10 @@ std::string title_of(const log_holder& holder) {
     return "the list of failed events of " + who;
   case hold_reason::dead_letters:
     return "a dead letter that no Subscription has taken";
+  case hold_reason::retrying:
+    return "a retrying event of " + who;
+  case hold_reason::damaged:
+    return "an unreadable event, which may be a dead letter,";
   case hold_reason::conditions:
     break;
   }
@@ -54,6 +59,9 @@ std::string release_command(const log_holder& holder, std::string_view space,
   auto name = without_plural(holder.name);
   if (holder.reason == hold_reason::failed)
     return fmt::format("eventctl failed forget {}/{}", space, holder.name);
+  if (holder.reason == hold_reason::retrying)
+    return fmt::format("eventctl failed give-up {}/{} --offset {}", space,
+                       holder.name, holder.offset);
   if (holder.kind == "Replay")
     return fmt::format("eventctl delete replay {}/{}", space, name);
   if (holder.reason == hold_reason::pending)

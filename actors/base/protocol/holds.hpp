@@ -24,6 +24,8 @@ enum class hold_reason : uint8_t {
   failed,       ///< A Subscription has given them up, without a dead letter.
   dead_letters, ///< No Subscription has taken these dead letters.
   conditions,   ///< The channel is an event store.
+  retrying,     ///< A Subscription is past them, but for one that it retries.
+  damaged,      ///< An unreadable event may be a dead letter.
 };
 
 /// Returns the word that users see, such as "DeadLetters".

@@ -284,10 +284,10 @@ private:
   term_task<> count_kept_events(loss_notice& out) const {
     auto uid = uid_in(*out.object);
     auto home = core_.replicas.at(core_.home_of(*out.object).value);
-    auto whole = co_await core_.request<std::string>(home, loss_count_timeout,
+    auto whole = co_await core_.request<std::string>(home, probe_answer_timeout,
                                                      atom::cursor_v, uid);
     auto changes = co_await core_.request<std::string>(
-      home, loss_count_timeout, atom::cursor_v, changes_row(uid));
+      home, probe_answer_timeout, atom::cursor_v, changes_row(uid));
     if (!whole || !changes)
       co_return {};
     source_position position{*whole};

@@ -50,6 +50,7 @@ bool goes_with_events(std::string_view row) {
          || row.starts_with("partition ")
          || row.starts_with(storage::seal_prefix)
          || row.starts_with(storage::holds_prefix)
+         || row.starts_with(storage::spilled_prefix)
          || row.starts_with(storage::removal_record::row_prefix)
          || row.starts_with(storage::erased_keys_prefix);
 }

@@ -6,6 +6,7 @@
 
 #include "actors/base/filter/filter.hpp"
 #include "actors/channel/failed_runs.hpp"
+#include "actors/channel/lineage.hpp"
 #include "actors/channel/spill_store.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "storage/state/failure_rows.hpp"
@@ -34,22 +35,22 @@ struct held_log : node_fixture {
       publish(log, {std::to_string(i)});
   }
 
-  void subscribe(bool starts_at_end = true, const std::string& filter = "") {
-    stats->subscriptions.set(
-      log.namespace_name + "/log", "key",
-      std::make_shared<log_subscriber>(
-        "uid", "Subscription", "s", starts_at_end,
-        [filter]() -> std::shared_ptr<const event_filter> {
-          if (filter.empty())
-            return nullptr;
-          return std::make_shared<event_filter>(
-            event_filter::parse(filter).value());
-        }));
+  void subscribe(bool starts_at_end = true, const std::string& text = "") {
+    log_subscriber who{"uid", "Subscription", "s", starts_at_end};
+    filter = nullptr;
+    if (!text.empty()) {
+      filter
+        = std::make_shared<event_filter>(event_filter::parse(text).value());
+      who.filter = [own = filter] { return own; };
+    }
+    stats->subscriptions.set(log.namespace_name + "/log", "key",
+                             std::make_shared<log_subscriber>(who));
   }
 
   void store_cursor(uint64_t low, const std::vector<failed_run>& failed = {},
                     uint64_t began_at = 0) {
     cursor_history history;
+    history.filter_mark = mark_of(filter.get());
     history.mark(0, began_at, event_state::before_start);
     for (const auto& run : failed)
       history.unlisted += run.size();
@@ -71,11 +72,7 @@ struct held_log : node_fixture {
     writer.data("");
     auto letter
       = event_batch::open(std::make_shared<std::string>(record), 0, 1);
-    REQUIRE(ask<append_result>(caf::actor_cast<caf::actor>(owner(log)),
-                               atom::deliver_v, log.namespace_name,
-                               letter.value())
-              .code()
-            == ec::none);
+    REQUIRE(append(log, letter.value()).code() == ec::none);
   }
 
   channel_status after_minutes(int minutes = 3) {
@@ -85,6 +82,7 @@ struct held_log : node_fixture {
   }
 
   channel_info log;
+  std::shared_ptr<const event_filter> filter;
 };
 
 } // namespace
@@ -180,10 +178,7 @@ TEST_CASE_METHOD(held_log,
 
 TEST_CASE_METHOD(held_log, "a dead letter stays until a subscription has it",
                  "[actors][channel][holds]") {
-  begin(1, /*in_memory=*/GENERATE(false, true));
-  // The first trim ends the search for the dead letters of older versions.
-  CHECK(after_minutes().earliest.value == 1);
-  publish(log, {"plain"});
+  begin(2, /*in_memory=*/GENERATE(false, true));
   deliver_dead_letter();
   auto now = after_minutes();
   CHECK(now.earliest.value == 2);
@@ -195,7 +190,10 @@ TEST_CASE_METHOD(held_log, "a dead letter stays until a subscription has it",
   subscribe(true, "type = 'other'");
   store_cursor(3);
   CHECK(after_minutes(1).earliest.value == 2);
+  // A wider filter applies only to later events, until a seek.
   subscribe(true, GENERATE("", "type = 'dead'"));
+  CHECK(after_minutes(1).earliest.value == 2);
+  store_cursor(3);
   CHECK(after_minutes(1).earliest.value == 3);
 }
 
