@@ -134,13 +134,10 @@ const scenes = [
     assert.deepEqual(pluck(await at.get('channels/c/events'), 'id'), ['0']);
   }],
   ['the Subscription of a Rancher handler holds nothing', async (at) => {
-    const socket = await at.connect(`/v1/subscribe?eventNames=a;handler=h&projectId=${at.namespace}`);
-    const [{ metadata }] = (await until(() => at.get(at.pathOf('Subscription')), { items: { length: 1 } })).items;
+    has(await at.http('POST', `/v2-beta/projects/${at.namespace}/publish`, { id: '1', name: 'a;handler=h' }), { status: 201 });
+    const [{ metadata }] = (await at.get(at.pathOf('Subscription'))).items;
     at.name = metadata.name;
-    socket.socket.terminate();
-    await until(() => at.http('GET', `channels/${at.name}/events`), { status: 200 });
-    await at.publish(events(2), at.name);
-  }, (at) => shows(at, 'Channel', at.name, { earliestOffset: 2, heldBy: absent })],
+  }, (at) => shows(at, 'Channel', at.name, { earliestOffset: 1, heldBy: absent })],
 ];
 
 test('the default retention', { skip, concurrency: true }, async (t) => {
