@@ -94,7 +94,7 @@ it('a Secret with a login gives Basic, which no echo can show', async (at) => {
   await at.share({ 'headers-secret': 'headers' }, { subscriber: { uri: sink.url } });
   const login = btoa(`ann:${apiKey}`);
   const { headers, reply } = has(await sink.next(), { headers: { authorization: `Basic ${login}`, 'ce-id': '1', password: undefined } });
-  reply(401, `neither ${headers.authorization} nor ${apiKey} is known`);
+  reply(400, `neither ${headers.authorization} nor ${apiKey} is known`);
   const failed = await until(async () => JSON.stringify(await at.get('subscriptions/jobs/failed')), /is known/);
   const shown = failed + JSON.stringify([await statusOf(at), await at.get('channels/c/trace?id=1')]) + at.node.log;
   assert.ok(!shown.includes(login) && !shown.includes(apiKey));

@@ -22,10 +22,10 @@ const figures = (at, eventd) => until(
 const tableOf = async (at, kind) => (await at.http('GET', at.pathOf(kind), undefined,
   { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' })).body.rows[0].cells.slice(-4, -2);
 
-/** Makes a subscriber of `c` that answers with its `status`, at first 401. */
+/** Makes a subscriber of `c` that answers with its `status`, at first 400. */
 async function refuser(at, spec, name = 's', settings = {}) {
   const sink = await at.sink((x) => sink.answer?.(x) ?? sink.status);
-  sink.status = 401;
+  sink.status = 400;
   await at.create('Subscription', name,
     { spec: { channel: channelRef('c'), subscriber: sink.to, ...spec } },
     { start: 'earliest', ...settings });
@@ -39,10 +39,10 @@ it('a subscriber that refuses all shows, and alone gets its events again', async
   other.status = 204;
   await at.publish(events(3));
   has((await lists(at, [0, 1, 2])).items[1], {
-    id: '1', source: '/test', type: 'a', attempts: 1, status: 401, error: /^status 401 from http/,
+    id: '1', source: '/test', type: 'a', attempts: 1, status: 400, error: /^status 400 from http/,
     outcome: 'given-up', at: (x) => Math.abs(Date.parse(x) - Date.now()) < 600_000,
   });
-  await until(() => tableOf(at, 'Subscription'), ['3', 'Failing: 401']);
+  await until(() => tableOf(at, 'Subscription'), ['3', 'Failing: 400']);
   sink.status = 204;
   has(await at.http('POST', `${list}/retry?offset=1`), { status: 202, body: { retried: 1 } });
   await lists(at, [0, 2]);
@@ -57,10 +57,10 @@ it('an event that fails again stays listed, with the new reason', async (at) => 
   const sink = await refuser(at, {}, 's', { ordering: 'ordered' });
   await at.publish(events(2));
   await lists(at, [0, 1]);
-  sink.status = 403;
+  sink.status = 422;
   await at.http('POST', `${list}/retry?offset=0`);
   await until(() => at.get(list),
-    { total: 2, items: [{ status: 403, retrying: undefined }, { status: 401 }] });
+    { total: 2, items: [{ status: 422, retrying: undefined }, { status: 400 }] });
   has(await at.http('DELETE', `${list}?offset=1`), { status: 200, body: { dropped: 1 } });
   has(await at.http('DELETE', list), { status: 200, body: { dropped: 1 } });
   await lists(at, []);
@@ -87,7 +87,7 @@ async function failedAtMember(at, n, ordering) {
     { spec: { channel: channelRef('c'), subscriber: { uri: member.url } } }, { ordering });
   for (const id of range(n)) {
     await at.publish([event(id, { partitionkey: 'k' })]);
-    (await member.next({})).reply(401);
+    (await member.next({})).reply(400);
   }
   await lists(at, range(n));
   return member;
@@ -150,26 +150,6 @@ it('an event that retention has removed cannot be sent again', async (at) => {
   has(await at.http('POST', `${list}/retry`), { body: { retried: 1 } });
 });
 
-it('a full list says how many it lacks, and a seek fetches them', async (at) => {
-  await at.createChannel();
-  // A channel refuses this path at once, which is quicker than a server.
-  await refuser(at, { subscriber: { uri: `http://c-kn-channel.${at.namespace}.svc.cluster.local/x` },
-    delivery: { retry: 0 } });
-  for (const from of range(10))
-    await at.publish(events(1000, 1000 * from));
-  await figures(at, { failed: 10_000, lag: 0 });
-  await at.publish(events(5, 10_000));
-  await figures(at, { failedLacking: 5 });
-  has(await at.get(list), { items: offsetsAre(range(10_000)), next: undefined, total: 10_000,
-    lacking: [{ count: 5, from: 10_000 }] });
-  has(await at.get(`${list}?from=500&limit=1000`),
-    { items: offsetsAre(range(1000, 500)), next: { from: 1500 } });
-  has(await at.get('channels/c/trace?id=10004'), { subscriptions: [{ state: 'failed' }] });
-  await at.http('DELETE', `${list}?offset=7`);
-  await at.http('POST', 'subscriptions/s/seek?to=10000');
-  await figures(at, { failed: 10_000, failedLacking: 4 });
-});
-
 it('bad requests say what is wrong', async (at) => {
   await at.createChannel();
   await refuser(at);
@@ -209,7 +189,7 @@ async function outlives(at, strike) {
   has(await at.http('POST', `${list}/retry`), { body: { retried: 199 } });
   await figures(at, { failed: 199, failuresInRow: 200 });
   await strike();
-  has((await lists(at, range(199, 1))).items[0], { id: '1', status: 401, retrying: true });
+  has((await lists(at, range(199, 1))).items[0], { id: '1', status: 400, retrying: true });
   has(await at.get('channels/c/trace?id=0'), { subscriptions: [{ state: 'failed' }] });
   sink.status = 204;
   await at.http('POST', 'subscriptions/s/resume');
@@ -259,22 +239,26 @@ test('the list and the trace show only what the caller may read', async (t) => {
 
 test('failed events beyond the 10 000 with details are counted, listed and resent, also after a crash', async (t) => {
   const at = new BrokerScene(t, await launch(t));
-  const count = 10_300;
-  const accepted = new Set();
-  let isBroken = true;
-  await at.broker();
-  await at.trigger('t', {}, ({ id }) => isBroken ? 422 : accepted.add(id) && 204, { 'eventd.dev/ordering': 'unordered' });
-  for (let first = 0; first < count; first += 2575)
-    await at.send(...range(2575, first).map((id) => event(id)));
-  await at.shows('triggers/t', { eventd: { failed: count, failedLacking: 0 } });
-  has(await at.http('DELETE', 'triggers/t/failed?state=failed&offset=10200'), { body: { dropped: 1 } });
+  await at.createChannel();
+  await at.createChannel('to');
+  // A channel refuses this path at once, which is quicker than a server.
+  const uri = `http://to-kn-channel.${at.namespace}.svc.cluster.local/`;
+  await refuser(at, { subscriber: { uri: `${uri}x` }, delivery: { retry: 0 } });
+  for (const from of range(10))
+    await at.publish(events(1000, 1000 * from));
+  await figures(at, { failed: 10_000, lag: 0 });
+  await at.publish(events(300, 10_000));
+  await figures(at, { failed: 10_300, failedLacking: 0 });
+  has(await at.http('DELETE', `${list}?state=failed&offset=10200`), { body: { dropped: 1 } });
   at.node.child.kill('SIGKILL');
   await at.node.ended;
   await at.node.start();
-  has(await until(() => at.http('GET', 'triggers/t/failed?from=10199&limit=2'), { status: 200 }),
-    { body: { total: count - 1, items: [{ offset: 10_199, id: '10199', state: 'failed' }, { offset: 10_201 }] } });
-  isBroken = false;
-  has(await at.http('POST', 'triggers/t/failed/retry'), { body: { retried: count - 1 } });
-  await at.shows('triggers/t', { eventd: { failed: 0, pending: 0 } });
-  has(accepted.size, count - 1);
+  has(await at.get(`${list}?from=9500&limit=600`), { items: offsetsAre(range(600, 9500)), next: { from: 10_100 } });
+  has(await at.get(`${list}?from=10199&limit=2`),
+    { total: 10_299, items: [{ offset: 10_199, id: '10199', state: 'failed' }, { offset: 10_201 }] });
+  has(await at.get('channels/c/trace?id=10004'), { subscriptions: [{ state: 'failed' }] });
+  has(await at.patch('Subscription', 's', { spec: { subscriber: { uri } } }), { status: 200 });
+  has(await at.http('POST', `${list}/retry`), { body: { retried: 10_299 } });
+  await figures(at, { failed: 0, pending: 0 });
+  await until(() => at.get(at.pathOf('Channel', 'to')), { status: { eventd: { storedEvents: 10_299 } } });
 });

@@ -19,7 +19,7 @@ it('it tells the state in each Trigger, and why attempts have failed', async (at
   await at.trigger('well', {});
   await at.trigger('picky', ofType('b'));
   await at.trigger('broken', { filters: [{ cesql: 'size > 1' }] });
-  await at.trigger('refusing', {}, () => 401);
+  await at.trigger('refusing', {}, () => 400);
   await at.trigger('down', {}, () => ++tries < 2 ? 500 : 503);
   await at.trigger('resting', {}, undefined, { 'eventd.dev/paused': 'true' });
   await at.send(event('a b'));
@@ -30,7 +30,7 @@ it('it tells the state in each Trigger, and why attempts have failed', async (at
       history: [{ attempts: 1, status: 500 }, { status: 503 }] },
     { name: 'late', state: 'before-start' },
     { name: 'picky', state: 'filtered' },
-    { name: 'refusing', state: 'failed', attempts: 1, error: /401/ },
+    { name: 'refusing', state: 'failed', attempts: 1, error: /400/ },
     { name: 'resting', state: 'waiting', detail: /paused/ },
     { name: 'well', state: 'delivered', next: undefined },
   ] });

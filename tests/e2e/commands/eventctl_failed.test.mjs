@@ -25,8 +25,8 @@ const listed = (s, name, items) => until(async () => {
 /** A subscriber that answers with its `status`. */
 async function refusing(t) {
   const sink = await serve(t, (_, response) => response
-    .writeHead(sink.status, { 'content-type': 'text/plain' }).end(sink.status === 401 ? hostile : ''));
-  return Object.assign(sink, { status: 401 });
+    .writeHead(sink.status, { 'content-type': 'text/plain' }).end(sink.status === 400 ? hostile : ''));
+  return Object.assign(sink, { status: 400 });
 }
 
 it('lists, retries and drops the failed events of a Subscription', async (s) => {
@@ -36,8 +36,8 @@ it('lists, retries and drops the failed events of a Subscription', async (s) => 
   await s.publish(events(3));
   await listed(s, `${s.namespace}/s`, [{ offset: 0 }, { offset: 1 }, { offset: 2 }]);
   has(await output(s, 'failed list s --offset 1 -o table'),
-    /^OFFSET +ID +TYPE +LAST-TRY +ATTEMPTS +STATE +ERROR\n1 +1 +a +\d+s +1 +failed .*401 .*\n$/);
-  await until(() => output(s, 'get subscriptions -o table'), /FAILED +DELIVERY .*\n.* 3 +Failing: 401 +0\s/);
+    /^OFFSET +ID +TYPE +LAST-TRY +ATTEMPTS +STATE +ERROR\n1 +1 +a +\d+s +1 +failed .*400 .*\n$/);
+  await until(() => output(s, 'get subscriptions -o table'), /FAILED +DELIVERY .*\n.* 3 +Failing: 400 +0\s/);
   has(await output(s, 'describe subscription s'), /failed: 3\n/);
   await until(() => output(s, 'get events -o table'), /EventsLost.* \d event\(s\) failed, see eventctl failed list: /);
   for (const line of ['failed list s -o wide', 'failed list s -o json', 'failed list s -o yaml',
@@ -133,7 +133,7 @@ it('finds a Trigger by its name, and traces an event of a Broker', async (s) => 
   const trace = `trace ${s.namespace}/brokers/default`;
   await until(() => output(s, trace, '--id a&b --source /test'), new RegExp([
     '^Broker .*/default, offset 0\n│ id a&b, type a, source /test', '├─ Trigger other: filtered',
-    '└─ Trigger t: failed', 'error: .*401', '   └─ dead letter in Channel .*/dead, offset 0',
+    '└─ Trigger t: failed', 'error: .*400', '   └─ dead letter in Channel .*/dead, offset 0',
   ].join('.*'), 's'));
   has(JSON.parse(await output(s, trace, '--offset 0 -o json')), { event: { id: 'a&b' } });
   has(await eventctl(s, trace, '--id a&b --source /other'), { code: 3, out: '' });

@@ -22,7 +22,7 @@ async function furnish(t, admin) {
   const url = await listen(t, async (asked, answer) => {
     await text(asked);
     got.push(`${asked.url} ${asked.headers['ce-id']}`);
-    answer.writeHead(asked.url === '/old' ? 401 : 200, { 'content-type': 'text/html' })
+    answer.writeHead(asked.url === '/old' ? 400 : 200, { 'content-type': 'text/html' })
       .end(asked.url === '/old' || asked.headers['eventd-call'] ? markup : '');
   });
   await Promise.all([admin.createChannel(), admin.createChannel('dead')]);
@@ -41,11 +41,11 @@ async function furnish(t, admin) {
 
 /** Goes from the overview to the reason, and back to the failed events. */
 async function investigate(tab) {
-  await tab.shows(/Needs attention.*Subscription npm\/billing.*Failing.*401/);
+  await tab.shows(/Needs attention.*Subscription npm\/billing.*Failing.*400/);
   await tab.click(/Subscription npm\/billing/);
   await tab.shows('3 failed events', markup);
   await tab.page.getByRole('link', { name: 'Trace' }).last().click();
-  await tab.shows(/Subscription audit\s*delivered/, /Subscription billing\s*failed.*401/, markup,
+  await tab.shows(/Subscription audit\s*delivered/, /Subscription billing\s*failed.*400/, markup,
     /The dead letter is stored in npm\/dead/);
   await tab.click('Subscription billing');
   await tab.shows('3 failed events');
@@ -55,11 +55,11 @@ const views = {
   'overview': 'Busiest channels', 'flow': /Failing/,
   'channels': 'dead', 'channels/c': '<img src=x onerror', 'channels/c?event=2': `subject${markup}`,
   'channels/c?tab=subscribers': 'billing', 'channels/c?tab=log': 'Engine',
-  'subscriptions': 'Failing', 'subscriptions/billing': /Last error.*401/,
+  'subscriptions': 'Failing', 'subscriptions/billing': /Last error.*400/,
   'subscriptions/billing?tab=status': 'DeadLettered', 'subscriptions/billing?tab=yaml': '<img src=x onerror',
   'subscriptions/billing?tab=replays': 'No replays',
   'groups': /MembersSenders.*Ready10/, 'groups/g': '<img src=x onerror',
-  'objects/subscriptions': 'Failing: 401', 'objects/events': 'DeadLettered',
+  'objects/subscriptions': 'Failing: 400', 'objects/events': 'DeadLettered',
 };
 
 async function tour(tab) {
