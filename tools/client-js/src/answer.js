@@ -5,7 +5,7 @@
 
 /** @import { Message } from './messages.js' */
 /** @import { JoinOptions } from '../types.js' */
-import { failureOf, handlerError, noGenerator } from './messages.js';
+import { assign, failureOf, handlerError, noGenerator } from './messages.js';
 import { newTimer, onAbort } from './waiting.js';
 
 // eventd cancels a call at its deadline, but not if the group has moved to
@@ -23,7 +23,7 @@ function handlerOf({ methods = {}, onCall }, method) {
     return onCall;
   const message = method ? `this member has no method ${method}`
     : 'the call names no method';
-  throw Object.assign(new Error(message),
+  throw assign(new Error(message),
     { eventdStatus: 404, code: 'unknown_method' });
 }
 

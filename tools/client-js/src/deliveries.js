@@ -9,7 +9,7 @@
 import { now } from './connection.js';
 import { timeoutMsMax } from './drain.js';
 import {
-  causedBy, complete, failureOf, handlerError, noGenerator, problem,
+  assign, causedBy, complete, failureOf, handlerError, noGenerator, problem,
 } from './messages.js';
 import { Request } from './request.js';
 
@@ -91,7 +91,7 @@ export class Deliveries {
       return;
     const known = this.running.get(key) ?? this.#done.get(key);
     /** @type {Job} */
-    const job = Object.assign(known ?? {},
+    const job = assign(known ?? {},
       { key, message, until, isOpen: true });
     if (job.doneAt)
       return this.#confirm(job);

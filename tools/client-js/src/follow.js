@@ -86,11 +86,9 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const inTurn = (handler, ...values) => queue = queue
     .then(() => whole.hasEnded ? undefined : handler(...values))
     .catch((cause) => {
-      const error = handlerError(`the stream of ${channel}`, cause);
-      if (whole.hasEnded)
-        return void session.tell(session.report, error);
-      whole.send({ op: 'unsubscribe' });
-      whole.fail(error);
+      const listener = !whole.hasEnded && onEnd || session.report;
+      whole.handle.close();
+      session.tell(listener, handlerError(channel, cause));
     });
 
   /** @type {(partition: number | undefined, kind: Partial<Kind>) => Stream} */

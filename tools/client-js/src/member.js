@@ -10,7 +10,7 @@ import { answer } from './answer.js';
 import { Deliveries } from './deliveries.js';
 import { trackDrain } from './drain.js';
 import { trackHold } from './hold.js';
-import { mistake, noGenerator, plain } from './messages.js';
+import { assign, mistake, noGenerator, plain } from './messages.js';
 import { Stream } from './stream.js';
 
 // What eventd takes for `credit` and `calls` if they are missing.
@@ -31,7 +31,7 @@ function check(options) {
   }
   [onEvent, onCall, onHold, onEnd].forEach(noGenerator);
   if (fields.will?.event)
-    Object.assign(fields,
+    assign(fields,
       { will: { ...fields.will, event: plain(fields.will.event) } });
   if ('poll' in fields)
     throw mistake('poll is an option of connect, not of join');
@@ -47,7 +47,7 @@ const byType = ({ events = {}, onEvent }) => (event, delivery) => {
     return onEvent(event, delivery);
   // The status is final: endless retries would hold up the other types.
   const error = new Error(`there is no handler for the type ${event.type}`);
-  throw Object.assign(error, { eventdStatus: 422 });
+  throw assign(error, { eventdStatus: 422 });
 };
 
 /**
@@ -119,7 +119,7 @@ export function join(session, group, options = {}) {
     take(message) {
       const { op, member, lease, leaseMs } = message;
       if (op === 'joined')
-        Object.assign(opening, { member, lease, leaseMs });
+        assign(opening, { member, lease, leaseMs });
       else if (op === 'granted' || op === 'standby')
         hold.grant(message.fence, message.sid, opening.leaseMs);
       else if (op === 'polled')

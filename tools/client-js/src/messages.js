@@ -5,6 +5,9 @@
 
 /** @typedef {Record<string, any>} Message */
 
+// A minifier can shorten this name, but not `Object.assign`.
+export const { assign } = Object;
+
 export class EventdError extends Error {
   name = 'EventdError';
 
@@ -20,7 +23,7 @@ export class EventdError extends Error {
     if (offset)
       this.offset = +offset;
     if (member)
-      Object.assign(this, { member, code, memberStatus });
+      assign(this, { member, code, memberStatus });
   }
 }
 
@@ -67,7 +70,7 @@ export function failureOf(error) {
  */
 export function causedBy(error, cause) {
   error.message += `: ${failureOf(cause).message}`;
-  return Object.assign(error,
+  return assign(error,
     { cause, stack: `${error}\n${cause?.stack ?? ''}` });
 }
 
