@@ -8,8 +8,9 @@ import { dirname, join } from 'node:path';
 import test from 'node:test';
 
 import { eventctl, run } from '../support/client_tools.mjs';
+import { startCluster } from '../support/cluster.mjs';
 import { binDir, inTime, launch, patienceMs } from '../support/fixture.mjs';
-import { has } from '../support/inbox.mjs';
+import { has, until } from '../support/inbox.mjs';
 import { Scene, events } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
@@ -53,6 +54,19 @@ test('foreign files outlive a backup, a reclaim, a kill and a salvage', async (t
   await new Scene(t, salvaged).holds('c', { length: 3 });
   has(lost(node.dir, names), ['salvage.partial/notes']);
   await stop(salvaged, 'SIGTERM');
+});
+
+test('a quarantine takes only the files of the database', async (t) => {
+  const { nodes } = await startCluster(t, ['--shards', '1']);
+  const [first, , node] = nodes;
+  await new Scene(t, first).createChannel();
+  await stop(node, 'SIGKILL');
+  put(node.dir, [...names, 'notes.txt']);
+  rmSync(join(node.dir, 'CURRENT'));
+  await node.start();
+  has(existsSync(join(node.dir, 'damaged-1/REASON')), true);
+  await until(() => new Scene(t, node).http('POST', '/v1/reclaim').then(() => existsSync(join(node.dir, 'damaged-1'))), false);
+  has(lost(node.dir, [...names, 'notes.txt']), []);
 });
 
 test('a start and a restore refuse if a foreign file is in their way', async (t) => {

@@ -282,3 +282,21 @@ test('a sink has each event once, although the node of its transform is killed',
   await until(() => at.get(at.pathOf('Subscription', 'sub')), { status: { eventd: { offset: 900 } } });
   await until(() => at.get(at.pathOf('Channel', 'out')), { status: { eventd: { endOffset: 900 } } });
 });
+
+test('each node of a cluster takes a batch for a transform as a whole', async (t) => {
+  const { nodes } = await startCluster(t, flags);
+  const at = new ServiceScene(t, nodes[0]);
+  await at.createChannel('out');
+  await at.create('EventTransform', 't', { spec: { jsonata: numbersOnly, sink: out } });
+  await becomes(at, { status: 'True' });
+  for (const node of nodes) {
+    at.node = node;
+    await until(() => sendBatch(at, 1, 'two'), { status: 422, body: { detail: /no event was passed on/ } });
+  }
+  has(await at.get('channels/out/events'), []);
+  for (const node of nodes) {
+    at.node = node;
+    has(await sendBatch(at, 1, 2), { status: 202 });
+  }
+  has(await at.get('channels/out/events'), [{ data: 1 }, { data: 2 }]);
+});

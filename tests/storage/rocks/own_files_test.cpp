@@ -16,6 +16,7 @@
 #include "storage/rocks/manifest.hpp"
 #include "storage/rocks/own_file_system.hpp"
 #include "storage/rocks/set_aside.hpp"
+#include "storage/rocks/synced_mark.hpp"
 #include "storage/rocks/wal_segment.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/fixtures/print.hpp"
@@ -171,8 +172,8 @@ TEST_CASE_METHOD(shared_directory,
                  "a start does not guess whether a needed log is foreign",
                  "[storage][own_files]") {
   use();
-  auto path = numbered_file(
-    dir.path(), read_manifest(dir.path()).first_logs.at(idx_family_id), ".log");
+  auto path
+    = numbered_file(dir.path(), read_synced_mark(dir.path()).log, ".log");
   std::ofstream{path} << "mine\n";
   auto refused = hide_foreign_files(real_disk(), dir.path(), false, {});
   REQUIRE(refused.error() == ec::invalid_config);
