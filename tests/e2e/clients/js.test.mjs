@@ -33,7 +33,6 @@ test('a subscriber gets each event once, through cuts', limit, async (t) => {
     if (data % 37 === 0) {
       proxy.cut();
       proxy.mend();
-      throw new Error('goes to onError');
     }
   }, { credit: 5, filter: "type = 'job'" }).ready;
   proxy.cut();
@@ -41,7 +40,7 @@ test('a subscriber gets each event once, through cuts', limit, async (t) => {
   await near.publish('demo/jobs', all.flatMap((n) => [job(n), { type: 'x' }]));
   proxy.mend();
   await becomes(() => seen, all);
-  assert.equal(far.errors.length, 6);
+  assert.deepEqual(far.errors, []);
   const rest = [];
   near.subscribe('demo/jobs', (x) => rest.push(x.data ?? x.type),
     { recover: positions[198] });

@@ -126,7 +126,7 @@ it('stores all of a batch or nothing, also through a second transform', async (a
   await at.create('EventTransform', 't', { spec: { jsonata: setting('"id": "same"'), sink: to('u') } });
   has(await sendBatch(at, 1, 'two', 3), { status: 422, body: { detail: /event 2 of 3.*no number; no event was passed on/ } });
   has(await at.get('channels/out/events'), []);
-  for (const _ of ['sent', 'sent again'])
+  for (let sent = 0; sent < 2; ++sent)
     has(await sendBatch(at, 1, 2, 3), { status: 202 });
   const stored = has(await at.get('channels/out/events'), [{ data: 1 }, { data: 2 }, { data: 3 }]);
   has(new Set(stored.map((x) => x.eventdtime)).size, 1);

@@ -6,7 +6,7 @@
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
 /** @import { DeclareOptions } from '../types.js' */
-import { EventdError, checked, mistake, problem } from './messages.js';
+import { EventdError, checked, jsonOf, mistake, problem } from './messages.js';
 import { partsOf, pathOf } from './nodes.js';
 import { repeat } from './repeat.js';
 
@@ -40,7 +40,7 @@ function objectsOf(session, namespace, options) {
   const ask = (names, object) => repeat(session,
     `/apis/${apiVersion}${pathOf('namespaces', namespace, ...names)}`,
     { method: object ? 'POST' : 'GET', needs: 'kind',
-      body: JSON.stringify(object) }, options);
+      body: jsonOf(object) }, options);
   return {
     /** @returns {Promise<Message[]>} */
     subscriptions: async () => checked(await ask(['subscriptions'])).json.items,

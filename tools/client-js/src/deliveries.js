@@ -9,7 +9,8 @@
 import { now } from './connection.js';
 import { timeoutMsMax } from './drain.js';
 import {
-  assign, causedBy, complete, failureOf, handlerError, noGenerator, problem,
+  assign, causedBy, complete, failureOf, handlerError, jsonOf, noGenerator,
+  problem,
 } from './messages.js';
 import { Request } from './request.js';
 
@@ -33,7 +34,7 @@ const busyMsMax = 60_000;
  */
 
 /** Older servers send no `job`. @param {Message} x */
-const keyOf = (x) => x.job ?? JSON.stringify(
+const keyOf = (x) => x.job ?? jsonOf(
   [x.subscription, x.epoch, x.offset, x.attempt, x.event.source, x.event.id]);
 
 /** @param {Job} job */

@@ -7,7 +7,7 @@
 /** @import { Kind } from './stream.js' */
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */
-import { handlerError, mistake, noGenerator, problem } from './messages.js';
+import { mistake, noGenerator, problem } from './messages.js';
 import { omissionsOf } from './omissions.js';
 import { Stream } from './stream.js';
 
@@ -81,15 +81,8 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const parts = [];
   const note = omissionsOf(session, channel);
   let queue = Promise.resolve();
-  // A failure ends the stream, or the next position would skip the event.
-  /** @type {(handler: Function, ...values: unknown[]) => Promise<void>} */
-  const inTurn = (handler, ...values) => queue = queue
-    .then(() => whole.hasEnded ? undefined : handler(...values))
-    .catch((cause) => {
-      const listener = !whole.hasEnded && onEnd || session.report;
-      whole.handle.close();
-      session.tell(listener, handlerError(channel, cause));
-    });
+  /** @type {Stream['tell']} */
+  const inTurn = (...call) => queue = queue.then(() => whole.tell(...call));
 
   /** @type {(partition: number | undefined, kind: Partial<Kind>) => Stream} */
   const follow = (partition, kind) => {
@@ -117,7 +110,7 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const whole = follow(fields.partition, {
     onEnd,
     lose: () => parts.forEach((x) => whole.hasEnded && x.close()),
-    split(partitions) {
+    divide(partitions) {
       // An offset is that of one partition, and a session has 256 streams.
       if (fields.partition !== undefined || partitions > 255
           || !places[0] && /^\d+$/.test(`${fields.from}`))

@@ -4,7 +4,7 @@
 // Reads and writes JSON without rounding integers that a Number cannot hold.
 
 /** @import { Options } from '../types.js' */
-import { newId } from './messages.js';
+import { jsonOf, newId } from './messages.js';
 
 // A longer integer stays a string. BigInt() takes more than linear time, and
 // some browsers throw if the result is too large.
@@ -58,7 +58,7 @@ export function parse(text, { largeIntegers }) {
 function stringifyBigInts(value, marker) {
   /** @type {bigint[]} */
   const integers = [];
-  const parts = JSON.stringify(value, (_, x) => {
+  const parts = jsonOf(value, (_, x) => {
     if (typeof x !== 'bigint')
       return x;
     integers.push(x);
@@ -76,7 +76,7 @@ function stringifyBigInts(value, marker) {
  */
 export function stringify(value) {
   try {
-    return JSON.stringify(value); // Much faster than with a replacer.
+    return jsonOf(value); // Much faster than with a replacer.
   } catch {
     // An error with another cause, such as a cycle, is thrown again.
     return stringifyBigInts(value, newId());

@@ -7,7 +7,7 @@
 /** @import { Session } from './session.js' */
 /** @import { PublishOptions, RequestOptions } from '../types.js' */
 import {
-  EventdError, checked, mistake, outcomeUnknown, ownSource, problem,
+  EventdError, checked, jsonOf, mistake, outcomeUnknown, ownSource, problem,
 } from './messages.js';
 import { channelPath } from './nodes.js';
 import { repeat } from './repeat.js';
@@ -67,7 +67,7 @@ export async function* scheduled(session, channel, options) {
     const { json } = checked(
       await repeat(session, path, { method: 'GET', needs: 'items' }, options));
     yield* json.items.map(withTime);
-    if (JSON.stringify(json.next) === JSON.stringify(query))
+    if (jsonOf(json.next) === jsonOf(query))
       throw problem(502, 'invalid_answer', 'the next page is the same');
     query = json.next;
   }

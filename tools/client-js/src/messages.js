@@ -5,8 +5,9 @@
 
 /** @typedef {Record<string, any>} Message */
 
-// A minifier can shorten this name, but not `Object.assign`.
+// A minifier can shorten these names, but not `Object.assign`.
 export const { assign } = Object;
+export const jsonOf = JSON.stringify;
 
 export class EventdError extends Error {
   name = 'EventdError';

@@ -4,7 +4,7 @@
 // A stream that survives lost connections. Each time, it gets a new sid.
 
 /** @import { Message } from './messages.js' */
-import { EventdError, problem } from './messages.js';
+import { EventdError, handlerError, problem } from './messages.js';
 import { closed } from './session.js';
 import { newTimer } from './waiting.js';
 
@@ -13,7 +13,7 @@ import { newTimer } from './waiting.js';
  * @property {() => Message} opening The message that opens or resumes it.
  * @property {(message: Message) => void} take
  * @property {() => void} [lose] Its sid is no longer valid.
- * @property {(partitions: number) => Promise<unknown> | undefined} [split]
+ * @property {(partitions: number) => Promise<unknown> | undefined} [divide]
  *   eventd wants a partition. Returns a promise if other streams take over.
  * @property {(error: any) => boolean} [expects] The stream has ended. Returns
  *   true if the user hears of it in another way than by `onEnd`.
@@ -93,7 +93,7 @@ export class Stream {
     } else if ([401, 429, 503, 507].includes(status)) {
       this.#retry();
     } else {
-      const ready = partitions && this.#kind.split?.(partitions);
+      const ready = partitions && this.#kind.divide?.(partitions);
       if (!ready)
         return this.fail(new EventdError(message));
       ready.then(() => this.#resolve(), this.#reject);
@@ -116,6 +116,24 @@ export class Stream {
     this.#reject(error);
     this.lose();
     return this.#kind.expects?.(error);
+  }
+
+  /**
+   * Runs one of the user's handlers. If that fails, the stream ends, because
+   * the position of the next event would skip this one.
+   * @param {Function | undefined} handler
+   * @param {unknown[]} values
+   */
+  async tell(handler, ...values) {
+    try {
+      if (!this.hasEnded)
+        await handler?.(...values);
+    } catch (cause) {
+      this.#session.tell(
+        !this.hasEnded && this.#kind.onEnd || this.#session.report,
+        handlerError('a stream', cause));
+      this.handle.close();
+    }
   }
 
   #retry() {
