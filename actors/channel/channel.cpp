@@ -78,8 +78,7 @@ public:
         return append(batch, work_kind::move);
       },
       [this](atom::deliver, const std::string& space, event_batch& batch) {
-        auto is_own = space == host_.info().namespace_name;
-        return append(batch, is_own ? work_kind::delivery : work_kind::import);
+        return append(batch, kind_of_delivery_from(space));
       },
       [this](atom::copy, bool is_accepted, event_batch& batch) {
         return append_if_read(batch, is_accepted);
@@ -127,6 +126,11 @@ private:
     if (batch.empty())
       return append_result{appends_.next_offset(), 0, 0};
     return accept<append_result>(pending_append{std::move(batch)}, kind);
+  }
+
+  work_kind kind_of_delivery_from(const std::string& space) const {
+    return space == host_.info().namespace_name ? work_kind::delivery
+                                                : work_kind::import;
   }
 
   caf::result<append_result> append_if_read(event_batch& batch,

@@ -164,10 +164,12 @@ hide_foreign_files(std::shared_ptr<rocksdb::FileSystem> disk,
     EVENTD_TRY(lock.take(dir));
   auto listing = EVENTD_TRY(list_directory(dir));
   if (!listing.doubtful_log.empty())
-    return failure{ec::invalid_config,
-                   dir + '/' + listing.doubtful_log
-                     + " has the name of a write-ahead log that may be needed, "
-                       "but not its content; move it elsewhere"};
+    return failure{
+      ec::corrupt_store,
+      dir + '/' + listing.doubtful_log
+        + " has the name of a write-ahead log that may be needed, "
+          "but not its content; it is damaged, unless you have put "
+          "it there. Only in that case, move it elsewhere"};
   if (!read_only)
     EVENTD_TRY(clear_the_way(dir, listing, warn));
   return std::shared_ptr<rocksdb::FileSystem>{std::make_shared<own_file_system>(

@@ -77,10 +77,14 @@ constexpr auto own_name_forms = std::to_array<name_form>({
 /// What the beginning of a file says about its author.
 enum class likeness {
   foreign,
+  unreadable,
   binary, ///< It may be a damaged file of ours.
   blank,  ///< It may be one of ours after a crash.
   typical,
 };
+
+/// No file of ours begins like this.
+constexpr std::string_view unreadable_head = "(unreadable)";
 
 struct named_file {
   std::string name;
@@ -192,6 +196,8 @@ likeness likeness_of(const std::string& path, const named_file& file) {
   auto head = beginning_of_file(path);
   if (head.empty())
     return likeness::blank;
+  if (head == unreadable_head)
+    return likeness::unreadable;
   if (is_typical(file, head))
     return likeness::typical;
   // All our binary files have a zero among their first bytes.
@@ -243,6 +249,10 @@ public:
   bool is_own(const named_file& file, folder_use use) const {
     if (names(file))
       return true;
+    // If the database needs it, its open reports why it cannot be read.
+    if (file.looks == likeness::unreadable)
+      return file.form.digits == 0 || file.form.kind == file_kind::manifest
+             || may_be_needed_log(file);
     if (file.looks == likeness::foreign
         || (file.looks == likeness::binary && !may_be_damaged(file)))
       return false;
@@ -288,8 +298,11 @@ bool has_entry(const std::string& path) {
 std::string beginning_of_file(const std::string& path) {
   std::string head(wal_frame_bytes, '\0');
   std::error_code ignored;
-  if (fs::is_regular_file(path, ignored)) // A pipe would block.
-    std::ifstream{path, std::ios::binary}.read(head.data(), std::ssize(head));
+  if (!fs::is_regular_file(path, ignored)) // A pipe would block.
+    return {};
+  std::ifstream file{path, std::ios::binary};
+  if (!file || file.read(head.data(), std::ssize(head)).bad())
+    return std::string{unreadable_head};
   head.resize(head.find_last_not_of('\0') + 1);
   return head;
 }

@@ -108,7 +108,10 @@ private:
 
 result<remains> remains::open(std::string dir,
                               std::function<bool()> interrupted) {
-  auto names = EVENTD_TRY(list_directory(dir)).own;
+  auto listing = EVENTD_TRY(list_directory(dir));
+  auto& names = listing.own;
+  if (!listing.doubtful_log.empty()) // Its later frames may be intact.
+    names.insert(listing.doubtful_log);
   auto known = read_manifest(dir);
   remains x;
   x.dir_ = std::move(dir);

@@ -19,6 +19,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* mark_name = "DAMAGED";
+/// A file of that name with another start may be somebody else's.
+constexpr std::string_view mark_start = "eventd has found damage: ";
 constexpr const char* reason_name = "REASON";
 constexpr const char* folder_name = "damaged-1";
 /// The folder while it is being filled.
@@ -64,7 +66,11 @@ result<void> move_files(const fs::path& from, const fs::path& partial) {
     return done;
   // What is left to be done is known by the partial folder from here on, and
   // the mark does not outlive it: it would have the next life set aside.
-  fs::remove(from / mark_name, code);
+  if (auto mark = (from / mark_name).string();
+      beginning_of_file(mark).starts_with(mark_start))
+    fs::remove(mark, code);
+  else
+    EVENTD_TRY(move_out_of_the_way(mark));
   if (code)
     return failed((from / mark_name).string(), code);
   if (auto done = sync_directory(from.string()); !done)
@@ -79,7 +85,7 @@ result<void> move_files(const fs::path& from, const fs::path& partial) {
 } // namespace
 
 result<void> mark_damaged(const std::string& path, const std::string& why) {
-  return write_text(path, mark_name, why);
+  return write_text(path, mark_name, std::string{mark_start} + why);
 }
 
 std::optional<std::string> damage_mark(const std::string& path) {
@@ -93,7 +99,7 @@ std::optional<std::string> damage_mark(const std::string& path) {
         || text.empty())
       return "it is marked as damaged";
     text.pop_back();
-    return text;
+    return text.substr(text.starts_with(mark_start) ? mark_start.size() : 0);
   }
   return std::nullopt;
 }

@@ -176,7 +176,7 @@ TEST_CASE_METHOD(shared_directory,
     = numbered_file(dir.path(), read_synced_mark(dir.path()).log, ".log");
   std::ofstream{path} << "mine\n";
   auto refused = hide_foreign_files(real_disk(), dir.path(), false, {});
-  REQUIRE(refused.error() == ec::invalid_config);
+  REQUIRE(refused.error() == ec::corrupt_store);
   CHECK(refused.error().detail.starts_with(path));
 }
 
