@@ -180,6 +180,7 @@ private:
     is_busy_ = true;
     if (env_.is_stopping()) {
       // Only webhooks are finished. A reader will emit its events again.
+      refuse_changes("the source is stopping");
       drop_reader_payloads();
       if (payloads_.empty() || must_find_ || sink_.failures() > 0)
         return finish();
@@ -581,8 +582,7 @@ private:
     retry(why);
   }
 
-  /// Also resumes the events that an earlier SOURCE has parked or was
-  /// resending.
+  /// Also resumes the parked and resent events of an earlier SOURCE.
   void start_readers() {
     auto readers = readers_.make_readers();
     sender_.clear();

@@ -164,6 +164,20 @@ TEST_CASE_METHOD(refusing_fixture,
     CHECK(ids() == strings{"2", "3"});
     CHECK(listed().empty());
   }
+  SECTION("a source that stops begins no resend between its last webhooks") {
+    order.channel = "orders";
+    wiring.members = old_members;
+    crash_and_start();
+    caf::anon_send(running, atom::hook_v, hook_request{{}, "x"});
+    caf::anon_send(running, atom::inquire_v,
+                   inquiry_request{inquiry_verb::retry, 0, UINT64_MAX});
+    caf::anon_send(running, atom::hook_v, hook_request{{}, "y"});
+    caf::anon_send(running, atom::stop_v);
+    wait_seconds(1);
+    crash_and_start();
+    CHECK(ids() == strings{"hook", "hook"});
+    CHECK(listed() == strings{"2", "3"});
+  }
   end(running);
 }
 

@@ -119,6 +119,6 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     write(['bad']);
     await shows({ refused: 1, failed: 0 });
     const misspelt = { metadata: { annotations: { 'eventd.dev/keep-failed': 'no' } } };
-    has(await at.patch('FileSource', 's', misspelt), { status: 422, body: { message: /keep-failed must be/ } });
+    has(await at.patch('FileSource', 's', misspelt), { status: 422, body: { detail: /keep-failed must be/ } });
   }),
 ]));
