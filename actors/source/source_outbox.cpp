@@ -419,6 +419,14 @@ subscription_status source_outbox::status(int64_t now_ms,
                                   .last_error = oldest_error_,
                                   .event_id = id,
                                   .target = "the sink"});
+  // The window has not counted the attempts of these events.
+  for (auto offset : without_room_)
+    status.oldest.retrying += window_.find(offset)->has_failed() ? 0U : 1U;
+  if (without_room_.contains(events_.begin()->first)) {
+    status.oldest.reason = wait_reason::retrying;
+    status.oldest.message = "the sink has refused an event, which is retried "
+                            "because the list of failed events is full";
+  }
   return status;
 }
 

@@ -119,11 +119,12 @@ const claims = [
     const sink = await connect(origin, urlSink(at, (n) => n === refused ? 400 : 204));
     await origin.write(texts(4));
     await origin.shows({ events: 3, refused: 1, failed: 1, lastError: /refused/ });
-    await until(origin.confirmed, 4);
     has(sorted(sink.got), range(4));
     refused = undefined;
     has(await at.http('POST', `${origin.kind.toLowerCase()}s/s/failed/retry`), { status: 202, body: { retried: 1 } });
-    await getsOnce(sink, range(4));
+    await until(() => sink.taken.includes(1));
+    await until(origin.confirmed, 4);
+    has(sorted(sink.taken), range(4));
   }],
 
   ['a refused message becomes a dead letter of the server', { needs: 'deadLetters' }, async (at, origin) => {
@@ -132,7 +133,7 @@ const claims = [
     await until(origin.deadLetters, texts(1, 1));
     await getsOnce(sink, [0, 2, 3]);
     // RabbitMQ does not tell a consumer whether its queue dead-letters.
-    await origin.shows({ failed: origin.kind === 'RabbitmqSource' ? 1 : 0 });
+    await at.reaches(origin.kind, 's', { eventd: { refused: Boolean, failed: origin.kind === 'RabbitmqSource' ? 1 : 0 } });
   }],
 
   ['what a dead letter sink has taken is confirmed', { needs: 'delivery' }, async (at, origin) => {

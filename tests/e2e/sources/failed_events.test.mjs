@@ -106,6 +106,7 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     const { sink, write, statusOf, output, shows } = await begin(t);
     write(range(50).map((n) => `bad ${n} ${'x'.repeat(200_000)}`));
     await until(statusOf, { conditions: (all) => all?.some((x) => x.reason === 'FailedListFull') });
+    await shows({ retrying: Boolean, oldestWaiting: { reason: 'Retrying', message: /list of failed events is full/ } });
     sink.bad = 204;
     await output('failed retry filesource/s');
     await shows({ events: 50, failed: 0 });
