@@ -153,11 +153,19 @@ TEST_CASE_METHOD(refusing_fixture,
     later.until_ms = INT64_MAX;
     CHECK(send(later).value().changed == 0);
   }
-  SECTION("a channel gets them once, and only on request") {
-    order.channel = "orders";
-    wiring.members = old_members; // The fake channel knows no claims.
-    crash_and_start();
-    CHECK(ids().empty());
+  end(running);
+}
+
+TEST_CASE_METHOD(refusing_fixture,
+                 "a channel that becomes the sink gets failed events only on "
+                 "request",
+                 "[source][failed]") {
+  running = start(counter_plan(4));
+  order.channel = "orders";
+  wiring.members = old_members; // The fake channel knows no claims.
+  crash_and_start();
+  CHECK(ids().empty());
+  SECTION("it gets each one once") {
     world->store_and_forget = true;
     CHECK(ask_all(inquiry_verb::retry).changed == 2);
     crash_and_start();
@@ -165,9 +173,6 @@ TEST_CASE_METHOD(refusing_fixture,
     CHECK(listed().empty());
   }
   SECTION("a source that stops begins no resend between its last webhooks") {
-    order.channel = "orders";
-    wiring.members = old_members;
-    crash_and_start();
     caf::anon_send(running, atom::hook_v, hook_request{{}, "x"});
     caf::anon_send(running, atom::inquire_v,
                    inquiry_request{inquiry_verb::retry, 0, UINT64_MAX});
