@@ -333,6 +333,7 @@ void dedup_cache::take_originals(const index_run& run) {
                        expected.is_intact |= print == expected.print;
                      });
   }
+  reuse_check check;
   for (const auto& batch : run.events)
     for (auto known = originals_.lower_bound(batch.first_offset);
          known != originals_.end() && known->first < batch.end_offset();
@@ -340,7 +341,7 @@ void dedup_cache::take_originals(const index_run& run) {
       auto stored = batch[known->first - batch.first_offset];
       known->second.is_read = true;
       std::erase_if(known->second.repeats, [&](size_t i) {
-        return !reuses_id(repeating_[i], stored);
+        return !check.reuses_id(repeating_[i], stored, known->first);
       });
     }
 }

@@ -61,8 +61,8 @@ void memory_log::erase(std::span<const storage::offset_range> ranges) {
 
 void memory_log::blank(item& own,
                        std::span<const storage::offset_range> ranges) {
-  // The length of the shortest record that can be read, and its zeros.
-  constexpr std::string_view blank_record{"\3\0\0\0\0\0\0", 7};
+  // The shortest record that a batch accepts: its length, and eight zeros.
+  constexpr std::string_view blank_record{"\x08\0\0\0\0\0\0\0\0\0\0\0", 12};
   const auto& old = own.batch;
   auto records = std::make_shared<std::string>();
   uint64_t blanks = 0;

@@ -41,9 +41,13 @@ bool pending_append::is_other_event(size_t i, log_offset original,
                                     placement& at) const {
   if (!is_publish || original == storage::no_offset)
     return false;
+  auto differs_from = [&](const event_view& stored) {
+    auto& check = at.check ? *at.check : at.check.emplace();
+    return check.reuses_id(batch[i], stored, original);
+  };
   if (original >= at.first) {
     auto nth = original - at.first;
-    return reuses_id(batch[i], batch[has_holes_ ? at.kept[nth] : nth]);
+    return differs_from(batch[has_holes_ ? at.kept[nth] : nth]);
   }
   auto is_found = [&] {
     return at.found && at.found->first_offset <= original
@@ -52,7 +56,7 @@ bool pending_append::is_other_event(size_t i, log_offset original,
   if (at.finder && !is_found())
     at.found = (*at.finder)(original);
   if (is_found())
-    return reuses_id(batch[i], (*at.found)[original - at.found->first_offset]);
+    return differs_from((*at.found)[original - at.found->first_offset]);
   return findings
          && std::ranges::binary_search(findings->others,
                                        std::pair{i, original});
@@ -70,6 +74,8 @@ void pending_append::refuse_reused_id(append_result& part,
   at.kept.resize(stored_);
   auto next = at.first + stored_;
   at.window.forget_from(next);
+  if (at.check)
+    at.check->forget_from(next);
   reply.durable_at = std::min(reply.durable_at, next); // May be its own event.
 
   auto is_stored = original < next;

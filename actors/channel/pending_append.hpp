@@ -187,6 +187,7 @@ private:
     log_time asked_at;
     const event_finder* finder;
     std::optional<event_batch> found = {}; ///< Its last answer.
+    std::optional<reuse_check> check = {}; ///< From the first duplicate on.
     std::vector<size_t> kept = {}; ///< The stored events, if it `has_holes_`.
   };
 

@@ -21,20 +21,40 @@ bool claims_json_data(const event_view& event) {
   return type.ends_with("/json") || type.ends_with("+json");
 }
 
-} // namespace
+std::optional<sip_words> hash_of_json(const event_view& event) {
+  return normal_json(event.data()).transform([](const std::string& bytes) {
+    return sip_hash(process_secret(), bytes);
+  });
+}
 
-bool have_same_content(const event_view& left, const event_view& right) {
+/// Calls `have_same_json` only if the bytes leave that open.
+bool compare_content(const event_view& left, const event_view& right,
+                     auto have_same_json) {
   if (left.type() != right.type() || subject_of(left) != subject_of(right))
     return false;
   return left.data() == right.data()
          || (claims_json_data(left) && claims_json_data(right)
-             && are_equal_json(left.data(), right.data()));
+             && have_same_json());
 }
 
-bool reuses_id(const event_view& event, const event_view& original) {
-  return !original.is_blank() && !event.find_header(hops_header)
-         && !original.find_header(hops_header)
-         && !have_same_content(event, original);
+} // namespace
+
+bool have_same_content(const event_view& left, const event_view& right) {
+  return compare_content(
+    left, right, [&] { return are_equal_json(left.data(), right.data()); });
+}
+
+bool reuse_check::reuses_id(const event_view& event, const event_view& original,
+                            log_offset at) {
+  if (original.is_blank() || event.find_header(hops_header)
+      || original.find_header(hops_header))
+    return false;
+  return !compare_content(event, original, [&] {
+    auto [known, is_new] = values_.try_emplace(at);
+    if (is_new)
+      known->second = hash_of_json(original);
+    return known->second && known->second == hash_of_json(event);
+  });
 }
 
 } // namespace eventd::actors

@@ -120,6 +120,8 @@ bool put_normal_json(std::string& out, lazy_json value, size_t depth) {
   return true;
 }
 
+} // namespace
+
 std::optional<std::string> normal_json(std::string_view text) {
   // simdjson cannot give a scalar at the top as a value.
   simdjson::padded_string wrapped{'[' + std::string{text} + ']'};
@@ -137,8 +139,6 @@ std::optional<std::string> normal_json(std::string_view text) {
     = document.current_location().error() == simdjson::OUT_OF_BOUNDS;
   return is_at_end && !out.empty() ? std::optional{out} : std::nullopt;
 }
-
-} // namespace
 
 bool are_equal_json(std::string_view left, std::string_view right) {
   auto normal = normal_json(left);

@@ -61,6 +61,14 @@ for (const settings of [{}, { durability: 'memory' }]) {
     has(await post(at, [event(2, { type: 'b' }), event(1), event(1)]), { headers: { 'eventd-count': '2', 'eventd-offset': '0' } });
   });
 
+  it(`a large original in ${where} is parsed only once for many small repeats`, async (at) => {
+    await at.createChannel('c', settings);
+    const data = Object.fromEntries(range(70_000).map((i) => [`k${i}`, 1]));
+    await at.publish([event('large', { data })]);
+    // Parsing it for each repeat would take minutes.
+    has(await post(at, range(1000).map((n) => event('large', { data: { n } }))), reused(0, '[0].id'));
+  });
+
   it(`a repeat of an erased event is a duplicate in ${where}, whatever its data`, async (at) => {
     await at.createChannel('c', settings);
     await at.publish([order]);
