@@ -182,6 +182,8 @@ it('a row with the id of another event is parked, and the others go on', async (
   shop.startRelay(t);
   assert.deepEqual(await shop.newNumbers(), range(10, 1).filter((n) => n !== 7));
   has(await shop.sql('SELECT error FROM outbox'), /id_reused/);
+  await shop.sql('UPDATE outbox SET id = DEFAULT, error = NULL');
+  assert.deepEqual(await shop.newNumbers(), [7]);
 });
 
 it('a second relay passes the rows that the first one holds', async (t, shop) => {
