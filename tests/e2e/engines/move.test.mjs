@@ -187,14 +187,14 @@ nats('a dry run refuses what NATS would, and leaves no stream', async (shared) =
   await isRefused(at, /insufficient storage/, {}, 'channels/large');
   await at.createChannel();
   await isRefused(at, /max bytes.*eventd.dev\/retention-bytes/);
-  await annotate(at, { 'retention-bytes': '60000' });
+  await annotate(at, { 'retention-bytes': '30000' });
   await isRefused(at, /replicas/, { replicas: 3 });
   await move(at, { dryRun: true });
   has(await engine.names(), []);
 
   // This is what a dry run leaves if its node is killed.
   const { metadata: { uid } } = await at.get(at.pathOf('Channel', 'c'));
-  await engine.streams.add({ name: at.topic, max_bytes: 60_000, description: `created by eventd for ${uid} in a dry run` });
+  await engine.streams.add({ name: at.topic, max_bytes: 30_000, description: `created by eventd for ${uid} in a dry run` });
   await move(at);
   await at.publish(events(1));
   has(await engine.streams.info(at.topic), { config: { description: `created by eventd for ${uid}` } });

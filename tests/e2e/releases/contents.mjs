@@ -435,6 +435,13 @@ parts.moved = {
   }),
 };
 
-/** Returns `[name, part]` for each part of a release. A backup has the same parts again. */
-export const partsOf = (release) => release.parts.filter((name) => name !== 'backup')
-  .map((name) => [name, parts[name]]);
+// eventd begins a new write-ahead log after 256 small writes, and the parts of 0.14 need more.
+// So from then on, the namespace `wal` lacks these, which the older archives have there.
+const onlyInTables = ['groups', 'later', 'priorities', 'policies', 'bindings'];
+
+/** Returns `[name, part]` for each part of a release in a namespace. A backup has the same parts again. */
+export function partsOf(release, namespace) {
+  const omitted = namespace === 'wal' && release.parts.includes('moved') ? onlyInTables : [];
+  return release.parts.filter((name) => name !== 'backup' && !omitted.includes(name))
+    .map((name) => [name, parts[name]]);
+}

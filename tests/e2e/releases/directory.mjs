@@ -3,8 +3,8 @@
 
 // Lets one eventd write contents.mjs into a folder, and another one check them.
 //
-// The folder has `data`, `answers.json`, and a `backup` if the release can make one. Each part
-// is there twice: the namespace `tables` is in table files, and `wal` only in the write-ahead
+// The folder has `data`, `answers.json`, and a `backup` if the release can make one. Most parts
+// are there twice: the namespace `tables` is in table files, and `wal` only in the write-ahead
 // log of a node that was killed.
 
 import assert from 'node:assert/strict';
@@ -62,7 +62,7 @@ export async function fill(owner, release, programs, folder, signal = 'SIGKILL')
   const logs = () => readdirSync(node.dir).filter((name) => name.endsWith('.log')).sort();
   const answers = { tables: {}, wal: {} };
   const fillNamespace = async (namespace) => {
-    for (const [name, part] of partsOf(release))
+    for (const [name, part] of partsOf(release, namespace))
       answers[namespace][name] = await part.fill(new AmqpScene(owner, node, namespace));
   };
   await fillNamespace('tables');
@@ -88,7 +88,7 @@ export async function check(t, release, programs, folder, file, next = programs)
   const answers = answersIn(folder);
   const node = await launchFrom(t, programs, [isRestored ? '--restore' : '--data-dir', join(folder, file)]);
   for (const namespace of ['tables', 'wal']) {
-    for (const [name, part] of partsOf(release)) {
+    for (const [name, part] of partsOf(release, namespace)) {
       await t.test(`${namespace}: ${part.claim}`, { timeout: 180_000, ...alsoInSoak }, (own) => part.check(
         new AmqpScene(own, node, namespace), answers[namespace][name], { isRestored }));
     }
