@@ -62,12 +62,12 @@ void watch_sockets(rd_kafka_conf_t* conf) {
   });
 }
 
-/// Whether a broker has stopped the client over a sequence number. From version
-/// 4.5 on, Kafka does that at the first write to a topic that was recreated. A
-/// new client starts at 0, so the events that were not stored can go again.
-bool has_lost_sequence(client& via) {
-  return rd_kafka_fatal_error(via.get(), nullptr, 0)
-         == RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER;
+/// Kafka before 2.5 and from 4.5 on refuses a client's next sequence number if
+/// the topic was recreated. That stops the client. A new one starts at 0, so
+/// the events that were not stored can go again.
+bool refuses_sequence(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER
+         || code == RD_KAFKA_RESP_ERR_UNKNOWN_PRODUCER_ID;
 }
 
 /// Fails what the client still has, and waits for the reports.
@@ -305,7 +305,7 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
     } else if (record->err) {
       auto is_lost
         = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED
-          || record->err == RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER;
+          || refuses_sequence(record->err);
       if (!is_lost) {
         auto broker = rd_kafka_message_broker_id(record);
         to.doubted_broker = broker >= 0
@@ -326,15 +326,15 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
 
 void producer::fail(client& via, slot& x, ec code, rd_kafka_resp_err_t why) {
   auto& report = x.owner->report;
+  auto fatal = rd_kafka_fatal_error(via.get(), nullptr, 0);
   // With `ec::not_ready`, the PARTITIONER sends the event again.
   report.events[x.index].code
-    = code == ec::unreachable && has_lost_sequence(via) ? ec::not_ready : code;
+    = code == ec::unreachable && refuses_sequence(fatal) ? ec::not_ready : code;
   if (x.owner->has_problem.exchange(true))
     return;
   const auto& topic = x.owner->to->plan.name;
   auto subject = the_topic(topic);
   // After a fatal error, the records only say that they were purged.
-  auto fatal = rd_kafka_fatal_error(via.get(), nullptr, 0);
   admin_.refusals.note(topic, x.partition, fatal ? fatal : why);
   auto cause = admin_.lacks_leader(topic, x.partition);
   if (!cause)
