@@ -62,11 +62,16 @@ using field_path = std::vector<std::string_view>;
 /// of somebody else would be refused, or mean what nobody has asked for.
 using setting = std::vector<field_path>;
 
+const setting& filter_setting() {
+  static const setting paths{{"spec", "filter"},
+                             {"spec", "filters"},
+                             {"annotations", "eventd.dev/filter"}};
+  return paths;
+}
+
 const std::vector<setting>& whole_settings() {
   static const std::vector<setting> all{
-    {{"spec", "filter"},
-     {"spec", "filters"},
-     {"annotations", "eventd.dev/filter"}},
+    filter_setting(),
     {{"annotations", "eventd.dev/ordering"},
      {"annotations", kafka_order_key},
      {"annotations", rabbitmq_parallelism_key}},
@@ -197,6 +202,9 @@ void merge_by_record(const resource_kind& kind, const json::object& old,
   for (const auto& paths : whole_settings())
     if (has_any(own, paths) || has_any(record, paths))
       restore(paths, own, next);
+  // A manifest without a filter asks for all events.
+  if (kind.read_subscription)
+    restore(filter_setting(), own, next);
   auto& annotations = next["annotations"].get_object();
   auto is_exchange = annotations.contains(exchange_key("type"));
   // An exchange's other settings go with its type.

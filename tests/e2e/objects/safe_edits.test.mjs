@@ -384,7 +384,7 @@ for (const [name, commandOf] of Object.entries(appliers)) {
       const apply = async () => {
         has(await tool.run([...words, '-f', '-'], object), { ok: true });
         const { spec, metadata } = await at.get(at.pathOf(object.kind, 'x'));
-        return [spec, metadata.annotations?.['eventd.dev/filter']];
+        return [{ filter: {}, ...spec }, metadata.annotations?.['eventd.dev/filter']];
       };
       const first = await apply();
       has(await own.eventctl.run(['update', object.kind.toLowerCase(), 'x', ...flags]), { ok: true });
@@ -394,15 +394,18 @@ for (const [name, commandOf] of Object.entries(appliers)) {
   });
 }
 
-it('eventctl apply removes a filter with its line, and leaves other updates alone', async (at) => {
+it('eventctl apply removes a filter that the manifest lacks, and leaves other updates alone', async (at) => {
   const { run, write } = await tools.eventctl(at);
   await write(trigger({ filter: paid }, { annotations: { 'kafka.eventing.knative.dev/delivery.order': 'ordered' } }));
   await run(['update', 'trigger', 'x', '--filter', "type LIKE 'test.%'", '--rate', '5', '--ordering', 'unordered']);
   await write(trigger({}, { annotations: { 'kafka.eventing.knative.dev/delivery.order': 'ordered' } }));
   has(await at.get(at.pathOf('Trigger', 'x')), {
-    spec: { filter: undefined },
+    spec: { filter: (filter) => !filter?.attributes },
     metadata: { annotations: { 'eventd.dev/filter': undefined, 'eventd.dev/ordering': undefined, 'eventd.dev/rate': '5' } },
   });
+  await run(['update', 'trigger', 'x', '--filter', 'type=test']);
+  await write(trigger({}));
+  has(await at.get(at.pathOf('Trigger', 'x')), { spec: { filter: (filter) => !filter?.attributes } });
 });
 
 test('a finalizer keeps the events of a deleted channel readable, also after its twin has gone', async (t) => {
