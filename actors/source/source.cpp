@@ -54,7 +54,8 @@ private:
   // -- where events come from -------------------------------------------------
 
   caf::result<hook_answer> hook(hook_request request) {
-    if (!has_position_ || env_.is_stopping())
+    if (!has_position_ || env_.is_stopping()
+        || env_.order().awaits_subscriptions)
       return to_caf(
         failure{ec::not_ready, "the source is starting or stopping"});
     const auto& receive = env_.order().plan->receive;
@@ -128,7 +129,7 @@ private:
       if (is_parallel || payload.settler->can_leave())
         sender_.drop_begun(payload);
     }
-    if (!is_parallel)
+    if (!is_parallel || env_.order().awaits_subscriptions)
       return enqueue(std::move(payload));
     payload.pack(env_.order(), position_);
     watch_backlog();
@@ -199,6 +200,10 @@ private:
     if (!changes_.empty())
       return change_between_appends();
     auto& payload = current();
+    if (env_.order().awaits_subscriptions && !payload.events.empty()) {
+      is_busy_ = false;
+      return;
+    }
     if (payload.batch.empty())
       payload.pack(env_.order(), position_);
     if (payload.events.empty())

@@ -87,6 +87,9 @@ struct source_order {
   delivery_fields delivery = {};
   std::string dead_letter_uri = {}; ///< Empty if there is no such sink.
   bool senders_retry = false;       ///< See `resource_kind::retry_window_ms`.
+  /// It takes its position at its origin, so that it misses nothing, but sends
+  /// no event. The next SOURCE of the object continues there.
+  bool awaits_subscriptions = false;
   /// Why `engine_log` may store such a retry again. Empty if it does not.
   std::string dedup_warning = {};
   bool keeps_failed = true; ///< Otherwise it drops what its sink refuses.

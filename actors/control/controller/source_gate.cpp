@@ -4,6 +4,8 @@
 #include "actors/control/controller/source_gate.hpp"
 
 #include <array>
+#include <utility>
+#include <vector>
 
 #include "actors/base/object/metadata.hpp"
 #include "actors/control/runner/source_status.hpp"
@@ -28,9 +30,9 @@ constexpr uint64_t quiet_ticks = 2 * ticks_a_second;
 /// A source starts after this time, even if requests keep coming.
 constexpr uint64_t hold_ticks_max = 60 * ticks_a_second;
 
-/// Requests for other namespaces count only this long, because in a busy
-/// cluster most of them belong to other manifests.
-constexpr uint64_t foreign_ticks_max = 10 * ticks_a_second;
+/// kubectl and Helm name a field manager. Other clients are often programs that
+/// create objects all the time, so most of their requests count only this long.
+constexpr uint64_t unnamed_ticks_max = 10 * ticks_a_second;
 
 /// Whether a Subscription can get the events that go to this sink.
 bool may_lead_to_log(const destination& sink, const source_outlets& node) {
@@ -134,11 +136,16 @@ void source_gate::note_end(const pending_change& change) {
 void source_gate::extend_holds(const pending_change& change) {
   auto now = core_.leader->ticks;
   auto last = written_.find(change.key);
-  for (auto& [key, each] : holds_)
-    if ((last == written_.end() || last->second < each.begin_tick)
-        && (each.namespaces.contains(change.request.namespace_name)
-            || now < each.begin_tick + gating::foreign_ticks_max))
+  const auto& request = change.request;
+  for (auto& [key, each] : holds_) {
+    if (last != written_.end() && last->second >= each.begin_tick)
+      continue;
+    if (!request.field_manager.empty()
+        || (each.namespaces.contains(request.namespace_name)
+            && (change.kind->read_subscription
+                || now < each.begin_tick + gating::unnamed_ticks_max)))
       each.request_tick = now;
+  }
 }
 
 void source_gate::tick() {
@@ -148,12 +155,22 @@ void source_gate::tick() {
   auto now = core_.leader->ticks;
   for (const auto* change : open_)
     extend_holds(*change);
+  std::vector<std::string> cut_short;
   for (auto& [key, each] : holds_) {
-    each.is_over = each.is_over || now > each.request_tick + quiet_ticks
-                   || now >= each.begin_tick + hold_ticks_max;
-    if (each.is_over)
-      core_.leader->mark(key);
+    auto is_quiet = now > each.request_tick + quiet_ticks;
+    if (!is_quiet && !each.is_over && now < each.begin_tick + hold_ticks_max)
+      continue;
+    if (!std::exchange(each.is_over, true) && !is_quiet)
+      cut_short.push_back(key);
+    core_.leader->mark(key);
   }
+  for (const auto& key : cut_short)
+    core_.leader->record(
+      key, /*is_bad=*/true, "StartedEarly",
+      "it sends events after a minute, although objects are still "
+      "being applied; Subscriptions and Triggers that come "
+      "later miss its first events, unless they have "
+      "eventd.dev/start: earliest");
   std::erase_if(written_, [now](const auto& entry) {
     return entry.second + hold_ticks_max < now;
   });

@@ -13,9 +13,9 @@
 
 namespace eventd::actors {
 
-/// The part of the reconciler that holds a new source back while the rest of
-/// its manifest is applied. A new Subscription begins at the end of its
-/// channel, so it would miss what the source has sent before.
+/// The part of the reconciler that holds the events of a new source back while
+/// the rest of its manifest is applied. A new Subscription begins at the end of
+/// its channel, so it would miss what the source has sent before.
 ///
 /// kubectl and Helm do not say when a manifest ends, so a pause in the requests
 /// has to. The wait is stored in the source's status, where its node and the

@@ -282,14 +282,13 @@ void source_runner::order(child& x, const resource_kind& kind,
     if (!found.ok())
       refuse(found.reason, "spec.delivery.deadLetterSink: " + found.message);
   }
-  auto can_run = report.standing != source_standing::broken;
-  x.is_waiting = can_run && awaits_subscriptions(document);
-  mix(mark, x.is_waiting ? "waits" : "starts");
+  made.awaits_subscriptions = awaits_subscriptions(document);
+  mix(mark, made.awaits_subscriptions ? "waits" : "sends");
   if (std::exchange(x.mark, mark) == mark)
     return;
   x.order.reset();
   set_report(x, readable(report));
-  if (can_run && !x.is_waiting) {
+  if (report.standing != source_standing::broken) {
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
     made.overrides = manifest->overrides;

@@ -61,7 +61,6 @@ private:
     /// The keys of the objects that it has looked up, found or not.
     std::set<std::string> asked;
     std::optional<source_order> order; ///< Empty if it cannot run.
-    bool is_waiting = false; ///< It could run, but awaits Subscriptions.
     std::string node; ///< The node that it is bound to, if any.
     shard_id home;
     /// The last plan that could be read. It is kept while there is no sink.

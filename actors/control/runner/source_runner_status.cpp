@@ -65,7 +65,6 @@ caf::result<hook_response> source_runner::hook(const std::string& key,
   }
   // The gateway would hold the request for longer than such senders wait.
   if (uid != uids_.end() && !sources_.at(uid->second).order
-      && !sources_.at(uid->second).is_waiting
       && row->object->kind->retry_window_ms > 0)
     return hook_response{503, "the source is not Ready; its status says why"};
   auto document = document_in(row);

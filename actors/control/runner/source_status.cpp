@@ -27,7 +27,7 @@ condition runs(const source_facts& facts) {
       && !(report && report->standing == source_standing::broken))
     return {type, condition_status::unknown, "WaitingForSubscriptions",
             "its manifest may have more Subscriptions or Triggers, so the "
-            "source starts when no object has been applied for 2 s, or after "
+            "source sends when no object has been applied for 2 s, or after "
             "a minute"};
   if (!report || report->standing == source_standing::starting
       || is_outdated(*report, facts.generation))

@@ -11,7 +11,7 @@
 
 namespace eventd::actors {
 
-/// A source does not start while `status.eventd` has this member. The leader of
+/// A source sends no event while `status.eventd` has this member. The leader of
 /// shard 0 sets and removes it: see `source_gate`.
 inline constexpr std::string_view awaits_subscriptions_key
   = "awaitsSubscriptions";

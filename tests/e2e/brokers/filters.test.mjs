@@ -64,7 +64,7 @@ it('an ApiServerSource sends only what its filters match', async (at) => {
   const map = { apiVersion: 'v1', kind: 'ConfigMap' };
   const sources = `/apis/${apiVersion}/namespaces/${at.namespace}/apiserversources`;
   const create = (filters) => at.http('POST', sources, {
-    apiVersion, kind: 'ApiServerSource', metadata: { name: 's' },
+    apiVersion, kind: 'ApiServerSource', metadata: { name: 's', annotations: { 'eventd.dev/wait-for-subscriptions': 'false' } },
     spec: { mode: 'Resource', resources: [map], filters, sink: { ref: channelRef('c') } },
   });
   has(await create([{ prefx: { name: 'b' } }]),

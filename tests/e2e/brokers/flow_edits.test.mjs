@@ -64,7 +64,7 @@ for (const [before, down, after] of [['xy', 'x', 'nxy'], ['xy', 'y', 'y'], ['xyz
     const part = `f-kn-sequence-${before.indexOf(down)}`;
     await flow.send(events(3));
     await hasBacklog(at, part, { pending: 3 });
-    has(await flow.tryEdit(after), { status: 409, body: { message: new RegExp(`${part}' has 3 pending`) } });
+    has(await flow.tryEdit(after), { status: 409, body: { detail: new RegExp(`${part}' has 3 pending`) } });
     resume();
     await arrive(at, passed(before));
     await flow.edit(after);
@@ -79,8 +79,8 @@ for (const kind of ['Sequence', 'Parallel']) {
       flow.stop('y', status);
       await flow.send(events(3));
       await hasBacklog(at, `f-kn-${kind.toLowerCase()}-1`, { [backlog]: 3 });
-      const { message } = has(await flow.tryEdit('x'), { status: 409, body: { message: count } }).body;
-      await eventctl(at.node, ...message.match(/'eventctl ([^']*)' drops/)[1].split(' '));
+      const { detail } = has(await flow.tryEdit('x'), { status: 409, body: { detail: count } }).body;
+      await eventctl(at.node, ...detail.match(/'eventctl ([^']*)' drops/)[1].split(' '));
       await flow.edit('x');
       await until(() => names(at, 'Subscription'), (all) => !all.some((name) => name.endsWith('-1')));
     });

@@ -92,6 +92,21 @@ it('an object that is written again and again holds no source back', async (at) 
   }, 10);
 });
 
+it('a waiting source misses no change, and no tick', async (at) => {
+  await Promise.all(['out', 'ticks'].map((name) => at.createChannel(name)));
+  await post(at, manifest('ApiServerSource', 's', { ...byDefault, spec: { resources: [{ apiVersion: 'v1', kind: 'ConfigMap' }], sink: out } }));
+  const soon = new Date(Date.now() + 2500);
+  const schedule = `${soon.getUTCSeconds()} ${soon.getUTCMinutes()} * * * *`;
+  await post(at, manifest('PingSource', 's', { ...byDefault, spec: { schedule, timezone: 'UTC', sink: to('Channel', 'ticks') } }));
+  for (const i of range(3)) {
+    await pause(1000);
+    await at.create('ConfigMap', `settings-${i}`);
+  }
+  has(await at.get('channels/out/events'), []);
+  await getsAll(at, 3);
+  await at.holds('ticks', [{ type: 'dev.knative.sources.ping' }]);
+});
+
 it('a source does not wait for a URL, or if it is told not to', async (at) => {
   await at.createChannel('out');
   const spec = { schedule: '0 0 1 1 *' };
@@ -100,16 +115,6 @@ it('a source does not wait for a URL, or if it is told not to', async (at) => {
     manifest('PingSource', 'told', { spec: { ...spec, sink: out } }, { 'wait-for-subscriptions': false }),
   ])
     has(readiness(await post(at, object)), { reason: (reason) => reason !== isWaiting.reason });
-});
-
-it('a webhook that comes early waits with its source', async (at) => {
-  await Promise.all(['out', 'c'].map((name) => at.createChannel(name)));
-  await post(at, manifest('WebhookSource', 's', { ...byDefault, spec: { provider: 'none', sink: to('Channel', 'c') } }));
-  const answer = at.http('POST', `/${at.namespace}/webhooksources/s`, {});
-  await pause(300);
-  await post(at, subscription('c', out));
-  has(await answer, { status: (status) => status < 300 });
-  await getsAll(at, 1);
 });
 
 const program = join(folder, 'send-once');
@@ -141,6 +146,18 @@ it('eventctl applies no source if a Subscription has failed', async (at) => {
   const objects = [...manifests['a Subscription'].slice(0, 3), subscription('c', { uri: 'no-url' })];
   has(await apply(at, objects).catch((error) => error), { stderr: /filesource.*not applied, because subscription/ });
   has(await at.http('GET', at.pathOf('FileSource', 's')), { status: 404 });
+});
+
+// The requests of other cases would extend the wait beyond that of a webhook.
+test('a webhook that comes early waits with its source', async (t) => {
+  const at = new Scene(t, await launch(t));
+  await Promise.all(['out', 'c'].map((name) => at.createChannel(name)));
+  await post(at, manifest('WebhookSource', 's', { ...byDefault, spec: { provider: 'none', sink: to('Channel', 'c') } }));
+  const answer = at.http('POST', `/${at.namespace}/webhooksources/s`, {});
+  await pause(300);
+  await post(at, subscription('c', out));
+  has(await answer, { status: (status) => status < 300 });
+  await getsAll(at, 1);
 });
 
 test('a waiting source starts after a crash', async (t) => {
