@@ -69,6 +69,10 @@ feature_set features_of_resource(std::string_view key,
       || (key.starts_with("queues.eventd.dev/")
           && document.find(R"("x-max-priority":)") != document.npos))
     found |= deployment_feature.bit;
+  // 0.14 would give each step the parts of its position.
+  if (key.starts_with("sequences.flows.knative.dev/")
+      && document.contains(R"("stepNumbers":[)"))
+    found |= spill_feature.bit;
   return found | (has_newer_retention(document) ? retention_feature.bit : 0);
 }
 
