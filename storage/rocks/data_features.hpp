@@ -47,7 +47,9 @@ inline constexpr data_feature retention_feature{
   "window needs"};
 
 inline constexpr data_feature spill_feature{
-  1024, 15, "failed events that have outlived the default retention"};
+  1024, 15,
+  "failed events that have outlived the default retention, or moved steps of "
+  "a Sequence"};
 
 inline constexpr std::array data_features{
   later_feature,      source_feature,    queue_feature, timer_feature,

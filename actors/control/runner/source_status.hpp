@@ -25,9 +25,9 @@ struct source_facts {
   resolution sink;
   std::string node; ///< The node that it is bound to, if any.
   bool deleting = false;
-  bool awaits_subscriptions = false;
   std::optional<source_report> report; ///< The newest one.
   uint64_t generation = 0;             ///< Of the object.
+  bool awaits_subscriptions = false;
 };
 
 /// Returns the conditions of a source, and the rest of its status. Pure.

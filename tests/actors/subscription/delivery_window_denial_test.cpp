@@ -66,8 +66,10 @@ TEST_CASE(
     spec.delivery.retry = 3;
   window_world world{spec, 1};
   auto fate = world.answer(world.send(), answered(401));
-  CHECK(has_sink ? world.send().leg == delivery_leg::dead_letter
-                 : fate == event_fate::given_up);
+  if (has_sink)
+    CHECK(world.send().leg == delivery_leg::dead_letter);
+  else
+    CHECK(fate == event_fate::given_up);
 }
 
 TEST_CASE("an old event is given up only if the subscriber accepts others",

@@ -59,7 +59,7 @@ TEST_CASE("a list of failures rewrites only what has changed",
   CHECK(list.size() == 65);
   CHECK(list.take_changes().size() == 1);
   list.remove(64, 65);
-  CHECK(list.take_changes() == std::vector<failure_list::change>{{1, ""}});
+  CHECK(list.take_changes() == std::vector<row_update>{{1, ""}});
   CHECK(!list.load("damaged").has_value());
 }
 

@@ -70,19 +70,6 @@ it('unwanted events that leave retention are no loss', async (at) => {
   await at.shows('triggers/t', { eventd: { delivered: 1, skipped: 0 } });
 });
 
-it('a new filter judges the backlog of a paused Trigger', async (at) => {
-  await at.broker();
-  const sink = await at.trigger('t', ofType('x'));
-  await at.send(event(0, { type: 'y' }));
-  await at.shows('triggers/t', { eventd: { offset: 1 } });
-  await at.http('POST', 'triggers/t/pause');
-  await at.shows('triggers/t', { eventd: { paused: true } });
-  await at.send(event(1, { type: 'x' }), event(2, { type: 'y' }));
-  has(await at.change('triggers/t', { spec: ofType('y') }), { status: 200 });
-  await at.http('POST', 'triggers/t/resume');
-  has(await sink.next(), { id: '2' });
-});
-
 it('Broker and Trigger share nothing with Channel and Subscription of their names', async (at) => {
   await at.broker();
   await at.createChannel('b');

@@ -188,7 +188,7 @@ it('a JobSink runs once for each event, and only so many at a time', async (s) =
   await runs.send([event(0, { data: { n: 1 } }), ...events(2, 1)]);
   const first = await runs.take(2);
   has(runs.all({ id: '0' }), [{ source: '/test', data: { n: 1 } }]);
-  await runs.send([event(0)]);
+  await runs.send([event(0, { data: { n: 1 } })]);
   await runs.none();
   for (const x of first) x.exit(0);
   (await runs.next({ id: '2' })).exit(0);

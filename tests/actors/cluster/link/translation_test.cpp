@@ -477,7 +477,8 @@ TEST_CASE_METHOD(wire_world,
   check(call_part::answer, caf::make_message(results),
         "\xf1\2\x81\1\2\3\1\0\0\1\0"s);
   // Only 0.15 reads the refusal of one request.
-  results = {{.refusal = std::make_shared<failure>(ec::id_reused, "why", 7U)}};
+  results = {{.first = {},
+              .refusal = std::make_shared<failure>(ec::id_reused, "why", 7U)}};
   auto answer = caf::make_message(results);
   CHECK(bytes(call_part::answer, answer, feature::v0_15 - 1)
         == "\xf1\1\0\0\0\1"s);
