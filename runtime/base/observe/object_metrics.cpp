@@ -39,11 +39,11 @@ void hold_metrics(metric_rows<actors::channel_status>& rows) {
   auto of_first = [](uint64_t actors::log_holder::* amount) {
     return [amount](const status& x) {
       const auto* holder = x.held.first();
-      return holder ? std::optional{holder->*amount} : std::nullopt;
+      return holder ? holder->*amount : 0;
     };
   };
   rows.write("eventd_channel_held_events",
-             "Events that outlive the default retention, if there are any.",
+             "Events that outlive the default retention.",
              of_first(&actors::log_holder::events));
   rows.write("eventd_channel_held_bytes", "Payload bytes of those events.",
              of_first(&actors::log_holder::bytes));
