@@ -249,7 +249,9 @@ cursor_needs needs_of_cursor(std::string_view bytes, incarnation epoch) {
   needs.start = std::max(needs.start, log_offset{history.filter_from});
   needs.filter_mark = history.filter_mark;
   if (!stored->waiting.empty() && stored->waiting.front().offset == stored->low
-      && !stored->done.empty())
+      && !stored->done.empty()
+      && (stored->waiting.front().is_postponed
+          || stored->low.value < history.overtaken_end))
     needs.retried_until = stored->done.back().end;
   // An older eventd does not count the versions.
   needs.failure_counts = {stored->given_up, history.listed + history.unlisted,

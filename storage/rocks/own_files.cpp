@@ -194,10 +194,8 @@ likeness likeness_of(const std::string& path, const named_file& file) {
   if (!fs::is_regular_file(path, ignored))
     return likeness::foreign;
   auto head = beginning_of_file(path);
-  if (head.empty())
-    return likeness::blank;
-  if (head == unreadable_head)
-    return likeness::unreadable;
+  if (head.empty() || head == unreadable_head)
+    return head.empty() ? likeness::blank : likeness::unreadable;
   if (is_typical(file, head))
     return likeness::typical;
   // All our binary files have a zero among their first bytes.

@@ -19,6 +19,23 @@ std::string_view without_plural(std::string_view run_name) {
   return run_name.substr(run_name.rfind('/') + 1);
 }
 
+std::string_view effect_of_release(hold_reason reason) {
+  switch (reason) {
+  case hold_reason::failed:
+    return "give up all events in that list, newer ones too";
+  case hold_reason::dead_letters:
+  case hold_reason::damaged:
+    return "remove events after 7 days until you unset that limit again";
+  case hold_reason::conditions:
+    return "keep them on purpose";
+  case hold_reason::retrying:
+    return "make it a failed event";
+  case hold_reason::pending:
+    break;
+  }
+  return "skip them";
+}
+
 } // namespace
 
 std::string_view word_of(hold_reason reason) {
@@ -84,9 +101,7 @@ std::string describe(const hold_report& report, std::string_view space,
   const auto& holder = report.holders.front();
   return fmt::format("{} beyond the default retention of {}/{}; to {}, run: {}",
                      describe(holder), space, log,
-                     holder.reason == hold_reason::conditions
-                       ? "keep them on purpose"
-                       : "let them be removed",
+                     effect_of_release(holder.reason),
                      release_command(holder, space, log));
 }
 

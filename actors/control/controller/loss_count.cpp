@@ -14,6 +14,7 @@
 #include "actors/extensions/queue/hub.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/source/source_position.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::actors {
@@ -203,11 +204,21 @@ private:
     co_return {};
   }
 
+  uint64_t age_ms_of(const stored_object& object) const {
+    auto document = parse_document(object.document());
+    auto created_ms = parse_time(
+      document ? string_at(*document, "metadata.creationTimestamp") : "");
+    return static_cast<uint64_t>(
+      std::max<int64_t>(0, core_.now() - (created_ms ? *created_ms : 0)));
+  }
+
   /// Retention removes whole batches, so the count is an upper bound. For a
   /// limit in bytes it assumes that the events are of one size.
   term_task<> count_shortened(loss_notice& out,
                               log_effects::shortening change) const {
     const auto& limits = change.limits;
+    auto may_expire_copies = !limits.waits && limits.age_ms != 0
+                             && age_ms_of(*out.object) >= limits.age_ms;
     uint64_t all = 0;
     uint64_t going = 0;
     for (const auto& log : partitions_of(*out.object)) {
@@ -230,7 +241,7 @@ private:
       // The copies of failed events are older than all others.
       auto copies = status->held.spilled;
       all += count + copies;
-      going += count - kept + (kept < count || !limits.waits ? copies : 0);
+      going += count - kept + (kept < count || may_expire_copies ? copies : 0);
     }
     // Retention spares the messages that a queue has not delivered.
     if (auto target = queues_.target_at(out.object->key);

@@ -169,7 +169,8 @@ term_task<> keep_earlier_filter(const controller_core& core,
   if (pending > 0)
     planned.warnings.push_back(fmt::format(
       "the new filter applies to later events; {} older event(s) are pending, "
-      "and keep the filter that they had. To apply the new one to them, run: "
+      "and keep the filter that they had. A seek applies the new one to them, "
+      "but also redelivers what was delivered after the first. For that, run: "
       "{}",
       pending, seeks));
   co_return {};
