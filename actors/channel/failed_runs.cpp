@@ -145,7 +145,7 @@ std::vector<failed_run> failed_runs::list(uint64_t first, uint64_t end,
     auto before = found.size();
     for (const auto& run : each.decode()) {
       auto part = run_pages::part_of(run, first, end);
-      for (auto at = part.first; at < part.end && found.size() < before + limit
+      for (auto at = part.first; at < part.end && found.size() - before < limit
                                  && (run.is_retrying || !only_retrying);
            ++at)
         found.push_back(run_pages::part_of(run, at, at + 1));

@@ -66,6 +66,8 @@ void subscription_state::start() {
 void subscription_state::load_failures(bool has_list) {
   if (!has_list && failures_.listed.pages() == storage::failure_rows_max)
     return load_failures(/*has_list=*/true);
+  if (failures_.unlisted.pages() == storage::failed_runs_rows_max)
+    return load_cursor();
   auto row = has_list
                ? storage::failed_runs_row(spec_.uid, failures_.unlisted.pages())
                : storage::failure_row(spec_.uid, failures_.listed.pages());

@@ -28,7 +28,13 @@ tools::http_request map_source() {
   json::object body{
     {"apiVersion", "sources.knative.dev/v1"},
     {"kind", "ApiServerSource"},
-    {"metadata", {{"name", "maps"}, {"namespace", "test"}}},
+    // The end of a wait would restart it, which a recorded server cannot
+    // follow.
+    {"metadata",
+     {{"name", "maps"},
+      {"namespace", "test"},
+      {"annotations",
+       json::object{{"eventd.dev/wait-for-subscriptions", "false"}}}}},
     {"spec",
      {{"mode", "Resource"},
       {"resources", {{{"apiVersion", "v1"}, {"kind", "ConfigMap"}}}},

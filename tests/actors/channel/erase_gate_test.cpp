@@ -23,9 +23,13 @@ struct erasing_node : node_fixture {
   erasing_node() { start(); }
 
   ec erase(const channel_info& channel, erase_request request) {
-    return ask<erase_answer>(caf::actor_cast<erasing_actor>(owner(channel)),
-                             atom::erase_v, std::move(request))
-      .code();
+    auto answer
+      = ask<erase_answer>(caf::actor_cast<erasing_actor>(owner(channel)),
+                          atom::erase_v, std::move(request));
+    // The channel measures the events, once their rows are on the disk.
+    for (int i = 0; i < 10 && !answer.answered(); ++i)
+      advance(rows_written_ms);
+    return answer.code();
   }
 };
 

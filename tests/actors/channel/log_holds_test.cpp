@@ -31,6 +31,9 @@ struct held_log : node_fixture {
   void begin(int count, bool in_memory = false) {
     start();
     log = open("log", waiting(), in_memory);
+    if (in_memory) // Its shard keeps the cursors.
+      propose(log.shard, storage::open_channel{log.id, log.epoch, "default",
+                                               "log", in_memory});
     for (int i = 0; i < count; ++i)
       publish(log, {std::to_string(i)});
   }

@@ -66,6 +66,7 @@ TEST_CASE(
     spec.delivery.retry = 3;
   window_world world{spec, 1};
   auto fate = world.answer(world.send(), answered(401));
+  world.commit();
   if (has_sink)
     CHECK(world.send().leg == delivery_leg::dead_letter);
   else

@@ -66,7 +66,7 @@ TEST_CASE("a list of failures rewrites only what has changed",
 TEST_CASE_METHOD(subscription_world,
                  "a cursor passes a failed event only when the list has it",
                  "[actors][subscription]") {
-  dispatcher->answer = [](const delivery_request&) { return answered(401); };
+  dispatcher->answer = [](const delivery_request&) { return answered(400); };
   start(a_spec());
   replica->fails_failures = true;
   channel->publish(3);
@@ -79,5 +79,5 @@ TEST_CASE_METHOD(subscription_world,
   CHECK(replica->last().low == log_offset{3});
   restart(a_spec());
   CHECK(status().failed == 3);
-  CHECK(status().last_status == 401);
+  CHECK(status().last_status == 400);
 }

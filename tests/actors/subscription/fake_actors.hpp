@@ -165,7 +165,7 @@ run_replica(fake_replica_actor::pointer self, std::shared_ptr<fake_replica> x) {
     },
     [x, self](atom::commit,
               const cursor_commit& what) -> caf::result<caf::unit_t> {
-      if (what.subscription_uid.starts_with("failed/")) {
+      if (what.subscription_uid.contains('/')) {
         if (x->fails_failures)
           return to_caf(failure{ec::overloaded, "too much"});
         x->failures[what.subscription_uid] = what.cursor;
@@ -184,7 +184,7 @@ run_replica(fake_replica_actor::pointer self, std::shared_ptr<fake_replica> x) {
       return caf::unit;
     },
     [x](atom::cursor, const std::string& key) -> caf::result<std::string> {
-      return key.starts_with("failed/") ? x->failures[key] : x->durable;
+      return key.contains('/') ? x->failures[key] : x->durable;
     },
     [](atom::confirm) { return raft_index{1}; },
     [x](atom::tick) {

@@ -22,9 +22,16 @@ async function firstJob(at) {
   return [member, await member.next('event')];
 }
 
-it('fails if the retention would remove it before it is due', async (at) => {
+it('may be due after the default retention, which waits for it', async (at) => {
+  const [member, job] = await firstJob(at);
+  member.ack(job, { status: 500, retryAfterMs: 8 * 86_400_000 });
+  await shows(at, { delivery: 'OK', postponed: 1 });
+});
+
+it('fails if a retention that is set would remove it before it is due', async (at) => {
   const later = { status: 500, retryAfterMs: 8 * 86_400_000 };
   const [member, first] = await firstJob(at);
+  await at.patch('Channel', 'c', { metadata: { annotations: { 'eventd.dev/retention-age': 'P7D' } } });
   member.ack(first, later);
   const second = has(await member.next('event'), { attempt: 2 });
   await shows(at, { delivery: /500/, oldestWaiting: { message: /beyond the retention/ } });

@@ -74,6 +74,8 @@ T with_local_fields(T x) {
     x.delivery = with_local_fields(x.delivery);
     x.replay = replay_spec{filled<replay_range>(), "through"};
     x.retention_age_ms = 1;
+    x.retention_waits = true;
+    x.earlier_filters = {{1, log_offset{1}, nullptr}};
     x.start_offsets = {{0, 1}};
   }
   if constexpr (requires { x.knows_seal; })
@@ -85,7 +87,7 @@ T with_local_fields(T x) {
   if constexpr (requires { x.keep_from; }) {
     x.keep_from = log_offset{1};
     x.copies = copy_policy::none;
-    x.has_subscriptions = true;
+    x.has_subscriptions = x.is_age_default = x.is_size_default = true;
     x.is_dedup_window_set = x.may_be_stale = x.is_read_only = true;
     x.has_moved = true;
     x.retrying = filled<retrying_sources>();
@@ -105,6 +107,7 @@ T with_local_fields(T x) {
     x.dedup = filled<dedup_report>();
     x.is_sealed = true;
     x.partitions = 1;
+    x.held = {{{hold_reason::failed, "kind", "name", 1, 1, 1, true}}, 1, 1};
   }
   if constexpr (requires { x.erased.offsets; }) {
     x.erased = {1, raft_index{1}};
@@ -119,6 +122,7 @@ T with_local_fields(T x) {
     x.filter_error = "why";
     x.last_status = 401;
     x.has_passed_seal = true;
+    x.filter_from = 1;
     x.oldest = filled<backlog>();
   }
   if constexpr (is_vector<T>::value)
