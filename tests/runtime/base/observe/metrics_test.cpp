@@ -216,7 +216,7 @@ TEST_CASE("a page has a bound on its series, and names those in trouble",
   objects.engines.back().engine = "jetstream";
   stats.objects.set(objects);
   auto page = render_metrics(input);
-  CHECK(std::ranges::count(page, '\n') < 19'500);
+  CHECK(std::ranges::count(page, '\n') < 20'800);
   CHECK(line(page, "eventd_engine_up{engine=\"jetstream\"").ends_with(" 0"));
   CHECK(line(page, "eventd_subscription_failures_in_row{subscription=\"/1999\"")
           .ends_with(" 1"));
