@@ -135,7 +135,7 @@ TEST_CASE_METHOD(joiner_fixture,
   append("prod/orders", "alone", large + "x");
   run();
   std::sort(log->joined.begin(), log->joined.end());
-  CHECK(log->joined == std::vector<size_t>{1, fitting});
+  CHECK(log->joined == std::vector<size_t>{1, 1, fitting});
   CHECK(log->events.size() == n + 1 + fitting + 2);
 }
 
