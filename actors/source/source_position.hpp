@@ -135,7 +135,7 @@ private:
 
   bool needs_whole_ = false;
   bool is_whole_due_ = false; ///< A need since the last write began.
-  uint64_t whole_step_ = 0; ///< The step of the last durable whole position.
+  uint64_t whole_step_ = 0;   ///< The step of the last durable whole position.
   size_t whole_bytes_ = 0;
   size_t changes_bytes_ = 0; ///< The size of all changes written since then.
   /// The marks that have changed since then, each with its last step.

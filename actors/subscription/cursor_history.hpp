@@ -44,8 +44,8 @@ struct cursor_history {
   setting sinks; ///< For replies and dead letters.
   /// An older version handled the events below it, and recorded no settings.
   uint64_t noted_from = 0;
-  uint64_t reached = 0; ///< The furthest offset reached before a seek.
-  uint64_t listed = 0;  ///< The size of the list of failed events.
+  uint64_t reached = 0;          ///< The furthest offset reached before a seek.
+  uint64_t listed = 0;           ///< The size of the list of failed events.
   uint64_t unlisted = 0;         ///< The size of its `failed_runs`.
   uint64_t failures_version = 0; ///< Grows when the rows of either change.
   /// Failed events of which there is no record. An older eventd counted all

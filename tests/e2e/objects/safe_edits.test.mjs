@@ -3,59 +3,20 @@
 
 // Each action that may drop events, with each tool, on a plain and a protected log.
 
-import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { fileURLToPath } from 'node:url';
 
 import { asExchange, launchAmqp, numbered, stop, withAmqp } from '../amqp/amqp_scene.mjs';
 import { eventctl } from '../support/client_tools.mjs';
-import { binDir, freePort, kubeconfig, launch, startSink } from '../support/fixture.mjs';
+import { freePort, launch, startSink } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { publishLater } from '../support/later.mjs';
 import { Scene, channelRef, events, manifest } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
+import { outcomeOf, tools } from './editing_tools.mjs';
 
-const kubectl = fileURLToPath(new URL('../../kubectl/node_modules/.kubectl/current/kubectl', import.meta.url));
 const count = 20;
 const decade = { 'retention-age': '3650d' };
-
-const execute = (program, words, input, env) => new Promise((resolve) => {
-  execFile(program, words, { env: { ...process.env, ...env } },
-    (error, out, err) => resolve({ ok: !error, said: out + err })).stdin.end(input && JSON.stringify(input));
-});
-
-const outcomeOf = (answer) => (
-  { ok: answer.status < 300, said: `${answer.headers.warning ?? ''} ${answer.status < 300 ? '' : answer.bytes}`.replaceAll('\\"', '"') });
-
-/** Each tool can `write` a whole manifest, and `remove` an object. They return `{ ok, said }`. */
-const tools = {
-  async eventctl(at) {
-    const run = (words, input) => execute(join(binDir, 'eventctl'), ['--server', at.node.url, '-n', at.namespace, ...words], input);
-    return { run, write: (object) => run(['apply', '-f', '-'], object), remove: (kind, name) => run(['delete', kind, name]) };
-  },
-  async kubectl(at) {
-    const home = newFolder(at.t);
-    writeFileSync(join(home, 'config'), await kubeconfig(at.node.url));
-    const run = (words, input) => execute(kubectl, ['-n', at.namespace, ...words], input,
-      { HOME: home, KUBECONFIG: join(home, 'config'), GOGC: '1000' });
-    return {
-      run,
-      async write(object) {
-        const exists = (await at.http('GET', at.pathOf(object.kind, object.metadata.name))).status === 200;
-        return run([exists ? 'replace' : 'create', '--validate=false', '-f', '-'], object);
-      },
-      remove: (kind, name) => run(['delete', kind, name]),
-    };
-  },
-  HTTP: async (at) => ({
-    write: async (object) => outcomeOf(await at.http('PATCH', at.pathOf(object.kind, object.metadata.name), object,
-      { 'content-type': 'application/apply-patch+yaml' })),
-    remove: async (kind, name) => outcomeOf(await at.http('DELETE', at.pathOf(kind, name))),
-  }),
-};
 
 const nowhere = async () => ({ uri: `http://127.0.0.1:${await freePort()}/` });
 const statusOf = async (at, kind, name) => (await at.http('GET', at.pathOf(kind, name))).body.status?.eventd;
@@ -348,64 +309,6 @@ it('eventctl apply removes only what create or a manifest has set', async (at, c
   await client.bindQueue('q', 'c', 'theirs');
   await write(queueWith('same', 'new'));
   has((await at.get(at.pathOf('Queue', 'q'))).spec.bindings, ['same', 'new', 'theirs'].map((routingKey) => ({ routingKey })));
-});
-
-const toChannel = { ref: channelRef('c') };
-const paid = { attributes: { type: 'paid' } };
-const trigger = (spec, metadata) => manifest('Trigger', 'x', { spec: { broker: 'b', subscriber: toChannel, ...spec }, metadata });
-const webhookSource = manifest('WebhookSource', 'x', { spec: { provider: 'none', id: { field: 'id' }, sink: toChannel } });
-const elsewhere = 'http://127.0.0.1:1/';
-
-/** Each row has a manifest, and the flags of an `update` that spells one of its settings differently. */
-const updates = [
-  [trigger({ filter: paid }), '--filter', "type LIKE 'test.%'"],
-  [trigger({ filter: paid }), '--filter', 'source=/test'],
-  [trigger({ filters: [{ exact: paid.attributes }] }), '--filter', 'type=test'],
-  [trigger({}, { annotations: { 'eventd.dev/filter': "type = 'paid'" } }), '--filter', 'type=test'],
-  [trigger({}), '--sink', elsewhere],
-  [trigger({ subscriber: { uri: elsewhere } }), '--sink', 'channel:c'],
-  [trigger({ delivery: { deadLetterSink: toChannel } }), '--sink-dead-letter', elsewhere],
-  [webhookSource, '--id-header', 'X-Id', '--sink', 'broker:b'],
-];
-
-const appliers = {
-  'eventctl apply': (own) => [own.eventctl, 'apply'],
-  'kubectl apply': (own) => [own.kubectl, 'apply', '--validate=false'],
-  'server-side apply': (own) => [own.kubectl, 'apply', '--validate=false', '--server-side', '--force-conflicts'],
-};
-
-for (const [name, commandOf] of Object.entries(appliers)) {
-  it(`after an update, ${name} restores each setting as a whole`, async (at) => {
-    const own = { eventctl: await tools.eventctl(at), kubectl: await tools.kubectl(at) };
-    const [tool, ...words] = commandOf(own);
-    await at.createChannel();
-    await at.create('Broker', 'b');
-    for (const [object, ...flags] of updates) {
-      const apply = async () => {
-        has(await tool.run([...words, '-f', '-'], object), { ok: true });
-        const { spec, metadata } = await at.get(at.pathOf(object.kind, 'x'));
-        return [{ filter: {}, ...spec }, metadata.annotations?.['eventd.dev/filter']];
-      };
-      const first = await apply();
-      has(await own.eventctl.run(['update', object.kind.toLowerCase(), 'x', ...flags]), { ok: true });
-      assert.deepEqual(await apply(), first, flags.join(' '));
-      await at.remove(object.kind, 'x');
-    }
-  });
-}
-
-it('eventctl apply removes a filter that the manifest lacks, and leaves other updates alone', async (at) => {
-  const { run, write } = await tools.eventctl(at);
-  await write(trigger({ filter: paid }, { annotations: { 'kafka.eventing.knative.dev/delivery.order': 'ordered' } }));
-  await run(['update', 'trigger', 'x', '--filter', "type LIKE 'test.%'", '--rate', '5', '--ordering', 'unordered']);
-  await write(trigger({}, { annotations: { 'kafka.eventing.knative.dev/delivery.order': 'ordered' } }));
-  has(await at.get(at.pathOf('Trigger', 'x')), {
-    spec: { filter: (filter) => !filter?.attributes },
-    metadata: { annotations: { 'eventd.dev/filter': undefined, 'eventd.dev/ordering': undefined, 'eventd.dev/rate': '5' } },
-  });
-  await run(['update', 'trigger', 'x', '--filter', 'type=test']);
-  await write(trigger({}));
-  has(await at.get(at.pathOf('Trigger', 'x')), { spec: { filter: (filter) => !filter?.attributes } });
 });
 
 test('a finalizer keeps the events of a deleted channel readable, also after its twin has gone', async (t) => {

@@ -10,6 +10,8 @@ import { has, until } from '../support/inbox.mjs';
 import { events } from '../support/scene.mjs';
 
 export const century = 'P36500D';
+// An archive must not expire. Without a dedup window, a repeated delivery shows.
+export const lasting = { 'retention-age': century, 'dedup-window': 'PT0S' };
 export const channel = 'recent';
 export const retained = 10;
 

@@ -44,8 +44,8 @@ async function failTwo({ at, write, shows, remove }) {
   remove();
 }
 
-test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise.all([
-  suite.test('are listed, resent and forgotten after a crash', async (t) => {
+const claims = {
+  'are listed, resent and forgotten after a crash': async (t) => {
     const scene = await begin(t);
     const { at: { node }, sink, output, eventctl, shows } = scene;
     await failTwo(scene);
@@ -64,9 +64,9 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     has(sink.taken.length, 2);
     has(await eventctl(`failed retry filesource/s --offset ${items[1].offset}`), { code: 3 });
     has(await eventctl('failed list pingsource/s'), { code: 3, err: /no PingSource 's'/ });
-  }),
+  },
 
-  suite.test('are reached from any node, also after a failover', async (t) => {
+  'are reached from any node, also after a failover': async (t) => {
     let leader;
     const scene = await begin(t, async (flags) => {
       const { nodes } = await startCluster(t, [...flags, '--shards', '1']);
@@ -81,9 +81,9 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     scene.sink.bad = 204;
     await until(() => scene.at.http('POST', 'filesources/s/failed/retry'), { status: 202 });
     await until(() => scene.sink.taken.toSorted(), ['bad 1', 'bad 2', 'good']);
-  }),
+  },
 
-  suite.test('go to a new sink on request', async (t) => {
+  'go to a new sink on request': async (t) => {
     const scene = await begin(t);
     const { at, output, shows, statusOf } = scene;
     await Promise.all([failTwo(scene), at.createChannel()]);
@@ -92,17 +92,17 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     await output('failed retry filesource/s');
     await shows({ events: 2, failed: 0 });
     has((await at.get('channels/c/events')).map((x) => x.data).toSorted(), ['bad 1', 'bad 2']);
-  }),
+  },
 
-  suite.test('are counted when the source is deleted, even if it cannot run', async (t) => {
+  'are counted when the source is deleted, even if it cannot run': async (t) => {
     const scene = await begin(t);
     await failTwo(scene);
     await scene.at.patch('FileSource', 's', { spec: { sink: { uri: null, ref: channelRef('none') } } });
     await until(() => scene.eventctl('failed list filesource/s'), { err: /cannot start/ });
     has(await scene.eventctl('delete filesource s'), { code: 0, err: /is deleted with 2 failed events/ });
-  }),
+  },
 
-  suite.test('are not lost when their list is full', async (t) => {
+  'are not lost when their list is full': async (t) => {
     const { sink, write, statusOf, output, shows } = await begin(t);
     write(range(50).map((n) => `bad ${n} ${'x'.repeat(200_000)}`));
     await until(statusOf, { conditions: (all) => all?.some((x) => x.reason === 'FailedListFull') });
@@ -111,9 +111,9 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     await output('failed retry filesource/s');
     await shows({ events: 50, failed: 0 });
     has(new Set(sink.taken).size, 50);
-  }),
+  },
 
-  suite.test('are dropped if an annotation says so', async (t) => {
+  'are dropped if an annotation says so': async (t) => {
     const { at, write, shows, statusOf } = await begin(t);
     await at.patch('FileSource', 's', { metadata: { annotations: { 'eventd.dev/keep-failed': 'false' } } });
     await until(statusOf, { observedGeneration: 2, conditions: (all) => all.every((x) => x.status === 'True') });
@@ -121,5 +121,8 @@ test('the failed events of a FileSource', { concurrency: 4 }, (suite) => Promise
     await shows({ refused: 1, failed: 0 });
     const misspelt = { metadata: { annotations: { 'eventd.dev/keep-failed': 'no' } } };
     has(await at.patch('FileSource', 's', misspelt), { status: 422, body: { detail: /keep-failed must be/ } });
-  }),
-]));
+  },
+};
+
+test('the failed events of a FileSource', { concurrency: 4 },
+  (suite) => Promise.all(Object.entries(claims).map(([claim, body]) => suite.test(claim, body))));
