@@ -111,6 +111,7 @@ void hold_search::load_failures(size_t index) {
 void hold_search::load_rows(size_t index, size_t runs_row, failures found) {
   const auto& uid = followers_[index].who->uid;
   std::vector<std::string> names;
+  names.reserve(runs_rows_at_once + storage::failure_rows_max);
   for (size_t i = 0; i < runs_rows_at_once; ++i)
     names.push_back(storage::failed_runs_row(uid, runs_row + i));
   for (size_t i = 0; runs_row == 0 && i < storage::failure_rows_max; ++i)

@@ -33,7 +33,7 @@ std::string spilled_page::encode() const {
 }
 
 result<spilled_page> spilled_page::decode(std::string_view row) {
-  const failure damaged{ec::corrupt_record, "a failed event cannot be read"};
+  failure damaged{ec::corrupt_record, "a failed event cannot be read"};
   storage::byte_reader in{row};
   if (in.fixed<uint8_t>() != 1)
     return damaged;

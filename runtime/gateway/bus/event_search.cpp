@@ -27,6 +27,12 @@ constexpr uint64_t effect_events_max = 2'000'000;
 constexpr uint64_t first_step_events = 1'000;
 constexpr uint64_t step_events_max = 100'000;
 
+/// A failed event outlives its place in the log, where a search cannot find it.
+std::string advice_on_copies(bool has_copies) {
+  return has_copies ? "; if it has failed, 'eventctl failed list' still has it"
+                    : "";
+}
+
 /// The steps of a search from the end. They grow fast while the index skips
 /// most events, so a rare subject costs only a few reads in any log.
 class backward_steps {
@@ -137,7 +143,9 @@ event_search::at(std::string channel, uint64_t offset,
   co_return failure{
     ec::not_found,
     channel + " has no event at offset " + std::to_string(offset)
-      + (first < log.status.earliest ? ": retention has removed it"
+      + (first < log.status.earliest
+           ? ": retention has removed it"
+               + advice_on_copies(log.status.held.spilled > 0)
          : first < log.status.end && !log.partition ? ": it was erased"
                                                     : "")};
 }
@@ -148,6 +156,8 @@ event_search::by_id(std::string channel, std::string id, std::string source,
   EVENTD_CO_ASSIGN(auto logs, co_await logs_to_search(on, channel, partition));
   std::optional<found_event> found;
   auto is_trimmed = false;
+  auto has_copies = std::ranges::any_of(
+    logs, [](const found_log& x) { return x.status.held.spilled > 0; });
   auto lookup = actors::lookup_of(storage::column::id, id);
   for (auto step = first_step_events; !logs.empty();
        step = std::min(2 * step, step_events_max)) {
@@ -177,7 +187,8 @@ event_search::by_id(std::string channel, std::string id, std::string source,
     ec::not_found,
     channel + " has no event with the id \"" + id + '"'
       + (source.empty() ? "" : " from \"" + source + '"')
-      + (is_trimmed ? "; retention has removed older events" : "")};
+      + (is_trimmed ? "; retention has removed older events" : "")
+      + advice_on_copies(has_copies)};
 }
 
 task<result<matching_events>>

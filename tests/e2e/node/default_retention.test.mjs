@@ -81,6 +81,8 @@ const scenes = [
     await shows(at, 'Subscription', 's', { failed: 3, pending: 0 });
   }, async (at) => {
     await channelShows(at, { earliestOffset: 6, heldBy: [{ reason: 'Failed', events: 3, pinsLog: false }] });
+    for (const which of ['id=1', 'offset=1'])
+      has(await at.http('GET', `channels/c/trace?${which}`), { status: 404, body: { detail: /'eventctl failed list' still has it/ } });
     has(await at.http('POST', 'channels/c/erase', { subject: 'jo', dryRun: true }), { body: { events: 1 } });
     assert.ok(await isInFiles(at.node.dir, 'jo'));
     has(await at.http('POST', 'channels/c/erase', { subject: 'jo' }), { body: { events: 1, complete: true } });
