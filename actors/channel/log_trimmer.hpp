@@ -85,7 +85,7 @@ public:
       auto grace_ms = rules.keep_from ? tail_ms : oversized_batch_ms;
       age_ms = age_ms == 0 ? grace_ms : std::min(age_ms, grace_ms);
     }
-    log_.trim_memory({bytes, rules.retention_events,
+    log_.trim_memory({bytes, with_erased(rules.retention_events),
                       static_cast<uint64_t>(age_ms),
                       rules.keep_from ? consumed_ : log_.end()});
   }
@@ -186,8 +186,18 @@ private:
                || host_.room().is_short(host_.info().namespace_name));
   }
 
-  void ask_for_plan(const channel_settings& rules,
+  /// Returns how many of the last offsets have so many events that are not
+  /// erased. 0 stays 0, which means no limit.
+  uint64_t with_erased(uint64_t events) const {
+    if (events == 0 || log_.erased().empty())
+      return events;
+    auto first = log_.erased().last_kept({log_.start(), log_.end()}, events);
+    return std::max<uint64_t>(events, log_.end() - first);
+  }
+
+  void ask_for_plan(channel_settings rules,
                     const std::function<void(const trim_plan&)>& then) {
+    rules.retention_events = with_erased(rules.retention_events);
     host_
       .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules, host_.time(),
            log_.space_of_erased())

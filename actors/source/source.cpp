@@ -767,6 +767,10 @@ private:
     auto report = reporter_.draft(backlog(), position_.marks());
     if (has_position_)
       report.statistics["failed"] = position_.failed();
+    // A refused event has left the backlog, which then looks healthy.
+    if (auto& delivery = report.statistics["delivery"];
+        delivery == "OK" && sink_.refusals() > 0)
+      delivery = "Failing";
     if (auto output = readers_.output(); !output.empty())
       report.statistics["output"] = output;
     if (const auto& why = env_.order().dedup_warning; !why.empty())

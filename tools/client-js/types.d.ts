@@ -101,6 +101,8 @@ export class EventdError extends Error {
   field?: string;
   /** For `condition_failed` and `id_reused`: the offset of the other event. */
   offset?: number;
+  /** If a handler of `subscribe` has thrown: the `recover` that retries it. */
+  position?: string;
   /** For `handler-error`: the member that failed, and its own error code. */
   member?: string;
   code?: string;

@@ -62,6 +62,14 @@ bool is_from_eventctl(const object_request& request,
          && wants_record(document);
 }
 
+/// A new version of a manifest may point a source at other files, and add the
+/// Subscription for them. Without a field manager, it is seldom a manifest.
+bool may_bring_other_events(const object_request& request,
+                            const json::object& old, const json::object& next) {
+  const auto* part = request.field_manager.empty() ? "spec.sink" : "spec";
+  return object_at(old, part) != object_at(next, part);
+}
+
 void end_wait(json::object& source) {
   if (awaits_subscriptions(source))
     source["status"].get_object()["eventd"].get_object().erase(
@@ -85,7 +93,7 @@ void source_gate::prepare(const pending_change& change,
   if (auto old = document_in(core_.table.find(change.key));
       old
       && (change.kind->takes_webhooks
-          || object_at(*old, "spec.sink") == object_at(document, "spec.sink")))
+          || !may_bring_other_events(change.request, *old, document)))
     return;
   if (is_from_eventctl(change.request, document)
       && resolve(manifest->sink, core_.finder(document)).ok())

@@ -24,7 +24,7 @@ class source_gate {
 public:
   explicit source_gate(controller_core& core) : core_(core) {}
 
-  /// Lets a source wait if this change creates it, or gives it another sink.
+  /// Lets a source wait if this change creates it, or may bring other events.
   void prepare(const pending_change& change, json::object& document);
 
   /// Call it for each stored object, and whenever one changes.

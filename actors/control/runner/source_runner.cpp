@@ -287,6 +287,11 @@ void source_runner::order(child& x, const resource_kind& kind,
   if (std::exchange(x.mark, mark) == mark)
     return;
   x.order.reset();
+  // A source keeps its failed events, even if it cannot start again.
+  for (const auto& last : core.source_reports.with_prefix(x.key + ' '))
+    if (const auto* failed = last.statistics.if_contains("failed");
+        failed && last.uid == x.uid)
+      report.statistics["failed"] = *failed;
   set_report(x, readable(report));
   if (report.standing != source_standing::broken) {
     made.sink_uri = sink.uri;

@@ -63,6 +63,7 @@ constexpr auto columns = std::to_array<column>({
   delivery_column,
   pending_column,
   oldest_column,
+  failed_column,
 });
 constexpr auto categories = std::to_array<std::string_view>({"all", "sources"});
 

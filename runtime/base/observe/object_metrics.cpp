@@ -258,7 +258,11 @@ size_t source_metrics(metrics_page& out,
              &report::failures);
   rows.write("eventd_source_failed_events",
              "Events that it has given up, and keeps to be sent again.",
-             failed);
+             [&](const report& x) {
+               // Only a source that has run on this node knows them.
+               return x.statistics.contains("failed") ? std::optional{failed(x)}
+                                                      : std::nullopt;
+             });
   rows.write("eventd_source_refused_requests_total",
              "Webhooks that it has refused since it was started.", refusals);
   return rows.left_out();

@@ -16,9 +16,11 @@
 #include "runtime/base/net/pem.hpp"
 #include "runtime/base/net/tls_context.hpp"
 #include "runtime/gateway/access/certificates.hpp"
+#include "runtime/gateway/access/jwt.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
+#include "storage/rocks/own_files.hpp"
 
 namespace eventd::runtime::access {
 
@@ -80,6 +82,30 @@ bool is_missing(const std::string& path) {
   return !fs::exists(path, problem) && !problem;
 }
 
+/// The same as `write_private`, but a file that eventd has not written is
+/// renamed.
+/// @param is_own judges the old text
+result<void> replace_own(const std::string& path, std::string_view text,
+                         bool (*is_own)(const std::string&)) {
+  if (auto old = read_setting_file(path); !old || !is_own(*old))
+    EVENTD_TRY(storage::move_out_of_the_way(
+      path, [](const std::string& warning) { spdlog::warn("{}", warning); }));
+  return write_private(path, text);
+}
+
+bool is_own_authority(const std::string& text) {
+  return validity_of_own_authority(text).has_value();
+}
+
+bool is_own_kubeconfig(const std::string& text) {
+  return text.contains("current-context: eventd");
+}
+
+bool is_own_token(const std::string& text) {
+  auto token = read_token(std::string_view{text}.substr(0, text.find('\n')));
+  return token && token->payload.contains(R"("system:admin")");
+}
+
 } // namespace
 
 key_files::key_files(authority& node, std::string folder,
@@ -134,7 +160,9 @@ result<void> key_files::make_own_files() {
   if (config_.tls && config_.tls_cert.empty() && chain_.empty()
       && is_missing(folder_ + "/ca.crt")) {
     auto made = make_authority();
-    auto ok = write_private(folder_ + "/ca.key", made.key);
+    // Without its certificate, nothing says who has written an old key.
+    auto ok = replace_own(folder_ + "/ca.key", made.key,
+                          [](const std::string&) { return false; });
     if (ok)
       ok = write_private(folder_ + "/ca.crt", made.chain);
     if (!ok)
@@ -162,7 +190,8 @@ result<void> key_files::renew_own_authority() {
     return bad_file(path, "cannot be renewed: " + renewed.error().detail);
   auto is_early = valid->begin_s * 1'000 > now_ms;
   auto ok = is_early ? result<void>{}
-                     : write_private(folder_ + "/ca.previous.crt", *old);
+                     : replace_own(folder_ + "/ca.previous.crt", *old,
+                                   is_own_authority);
   if (ok)
     ok = write_private(path, *renewed);
   if (ok)
@@ -263,12 +292,13 @@ result<void> key_files::write_admin_files() {
   auto anchor = to_base64(node_.now().trusted->anchor);
   if (!anchor.empty())
     anchor.insert(0, "\n      certificate-authority-data: ");
-  auto ok = write_private(folder_ + "/admin.kubeconfig",
-                          fmt::format(admin_kubeconfig,
-                                      json::serialize(json::string{url}),
-                                      anchor, token));
+  auto ok = replace_own(folder_ + "/admin.kubeconfig",
+                        fmt::format(admin_kubeconfig,
+                                    json::serialize(json::string{url}), anchor,
+                                    token),
+                        is_own_kubeconfig);
   if (ok)
-    ok = write_private(folder_ + "/admin.token", token + '\n');
+    ok = replace_own(folder_ + "/admin.token", token + '\n', is_own_token);
   admin_files_stale_ = !ok;
   return ok;
 }

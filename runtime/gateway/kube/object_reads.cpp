@@ -254,10 +254,10 @@ actors::object_query query_of(const api_request& request,
   using actors::kind_role;
   auto role = x.kind->role;
   auto in_columns = role == kind_role::subscription || role == kind_role::group
+                    || role == kind_role::source
                     || x.kind == &actors::queue_kind
                     || x.kind == &actors::queue_policy_kind;
-  auto in_status
-    = in_columns || role == kind_role::log || role == kind_role::source;
+  auto in_status = in_columns || role == kind_role::log;
   x.statistics = !options.watch && (options.is_table ? in_columns : in_status);
   return x;
 }

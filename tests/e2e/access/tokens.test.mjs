@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import {
   createHash, createHmac, createPrivateKey, createPublicKey, randomUUID, sign,
 } from 'node:crypto';
-import { rmSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
@@ -210,6 +210,25 @@ test('the administrator gets a new token at each start, in private files', async
   assert.ok(textOf(node.file('admin.kubeconfig')).includes(token));
   for (const user of [admin, admin.as(token)])
     has(await user.whoami(), { username: 'system:admin', groups: ['system:authenticated', 'system:masters'] });
+});
+
+test('a start replaces only the files in access that eventd has written', async (t) => {
+  const { node } = await startSecured(t);
+  const restart = async (meanwhile) => {
+    node.child.kill('SIGKILL');
+    await node.ended;
+    meanwhile?.();
+    await node.start();
+  };
+  const names = ['admin.kubeconfig', 'admin.token', 'ca.key'];
+  await restart(() => {
+    rmSync(node.file('ca.crt'));
+    names.forEach((name) => writeFileSync(node.file(name), `my ${name}`));
+  });
+  await restart();
+  has(readdirSync(node.file('.')).filter((name) => name.includes('foreign')).sort(), names.map((name) => `${name}.foreign-1`));
+  for (const name of names)
+    has(textOf(node.file(`${name}.foreign-1`)), `my ${name}`);
 });
 
 test('keys rotate without a gap, and tokens outlive their node', soakOnly, async (t) => {

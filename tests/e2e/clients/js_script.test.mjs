@@ -85,10 +85,18 @@ for (const [name, trouble] of [['onEvent', { op: 'event', offset: 1, event: 'bad
     client.subscribe('c', (event, at) => event === 'bad' ? fail() : positions.push(at), { onGap: fail, onEnd: (x) => ends.push(x) });
     await Promise.all([{ op: 'granted', epoch: '3', from: 0 }, { op: 'event', offset: 0 }, trouble, { op: 'event', offset: 2 }].map(say));
     assert.deepEqual(positions, ['3:0']);
-    assert.deepEqual(ends.map((x) => [x.type, x.cause]), [['handler-error', cause]]);
+    assert.deepEqual(ends.map((x) => [x.type, x.cause, x.position]), [['handler-error', cause, '3:0']]);
     assert.deepEqual(sent.at(-1), { op: 'unsubscribe', sid: sent[0].sid });
   });
 }
+
+test('a handler that throws on the first event gets a position before it', async (t) => {
+  const { client, say } = setUp(t);
+  const ends = [];
+  client.subscribe('c', () => Promise.reject(new Error('no')), { onEnd: (x) => ends.push(x.position) });
+  await Promise.all([{ op: 'granted', epoch: '3', from: 7 }, { op: 'event', offset: 7 }].map(say));
+  assert.deepEqual(ends, ['3:6']);
+});
 
 test('a snapshot that skips revisions is a gap', async (t) => {
   const { client, say } = setUp(t);

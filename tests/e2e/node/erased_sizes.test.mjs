@@ -41,6 +41,17 @@ for (const settings of [{}, { durability: 'memory' }]) {
     await setLimit(at, 150_000);
     await sizeIs(at, about(1));
   });
+
+  test(`retention-events in ${settings.durability ?? 'a log'} does not count erased ones`, async (t) => {
+    const at = new Scene(t, await launch(t));
+    await at.createChannel('c', { ...settings, 'retention-events': 4 });
+    for (const one of [event('a'), event('b'), event(0, { subject: 'junk' }), event(1, { subject: 'junk' })])
+      await at.publish([one]);
+    await erase(at, 'junk');
+    for (const id of 'cde')
+      await at.publish([event(id)]);
+    await until(() => idsIn(at), [...'bcde']);
+  });
 }
 
 test('a channel whose events are all erased has no size', async (t) => {

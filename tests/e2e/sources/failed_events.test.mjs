@@ -56,6 +56,7 @@ const claims = {
     const { items } = has(JSON.parse(await output('failed list filesource/s')), { total: 2, items: [item, item] });
     await until(() => output('describe filesource s'), /Oldest failures:[^]*failed +status 422/);
     await until(async () => (await fetch(`${node.url}/metrics`)).text(), /^eventd_source_failed_events\{.*\} 2$/m);
+    await until(() => output('get filesources -o table'), /DELIVERY +PENDING +OLDEST +FAILED\n.* OK +0 +2\n/);
     sink.bad = 204;
     has(await output(`failed retry filesource s --id ${items[0].id}`), /sends 1 failed event again/);
     await shows({ failed: 1 });
@@ -99,6 +100,7 @@ const claims = {
     await failTwo(scene);
     await scene.at.patch('FileSource', 's', { spec: { sink: { uri: null, ref: channelRef('none') } } });
     await until(() => scene.eventctl('failed list filesource/s'), { err: /cannot start/ });
+    await scene.shows({ failed: 2 });
     has(await scene.eventctl('delete filesource s'), { code: 0, err: /is deleted with 2 failed events/ });
   },
 
@@ -118,7 +120,7 @@ const claims = {
     await at.patch('FileSource', 's', { metadata: { annotations: { 'eventd.dev/keep-failed': 'false' } } });
     await until(statusOf, { observedGeneration: 2, conditions: (all) => all.every((x) => x.status === 'True') });
     write(['bad']);
-    await shows({ refused: 1, failed: 0 });
+    await shows({ refused: 1, failed: 0, delivery: 'Failing' });
     const misspelt = { metadata: { annotations: { 'eventd.dev/keep-failed': 'no' } } };
     has(await at.patch('FileSource', 's', misspelt), { status: 422, body: { detail: /keep-failed must be/ } });
   },

@@ -82,6 +82,18 @@ it('other objects of the manifest extend the wait, and the source says so', asyn
   await getsAll(at);
 });
 
+it('a source that an edit points at other files waits for the new Subscription', async (at) => {
+  await Promise.all(['out', 'c'].map((name) => at.createChannel(name)));
+  const source = fileSource(to('Channel', 'c'));
+  await post(at, { ...source, spec: { ...source.spec, pattern: '*.none' } });
+  await at.reaches('FileSource', 's', { Ready: true });
+  has(await at.http('PATCH', `${at.pathOf('FileSource', 's')}?fieldManager=kubectl`, { spec: source.spec },
+    { 'content-type': 'application/merge-patch+json' }), { status: 200 });
+  await pause(500);
+  await post(at, subscription('c', out));
+  await getsAll(at);
+});
+
 it('an object that is written again and again holds no source back', async (at) => {
   await at.createChannel('out');
   await at.create('ConfigMap', 'lock');

@@ -6,7 +6,7 @@
 /** @import { Message } from './messages.js' */
 /** @import { Options } from '../types.js' */
 import { parse, stringify } from './json.js';
-import { mistake, problem } from './messages.js';
+import { min, mistake, problem } from './messages.js';
 import { newTimer, onAbort } from './waiting.js';
 
 const helloMsMax = 5000;
@@ -49,7 +49,7 @@ export function sessionUrl(text) {
  * @type {(options: Options, failures: number) => number}
  */
 export const pauseMs = ({ retryMsMax = 5000 }, failures) =>
-  Math.min(100 * 2 ** failures, retryMsMax) * (1 + Math.random()) / 2;
+  min(100 * 2 ** failures, retryMsMax) * (1 + Math.random()) / 2;
 
 /** @param {NonNullable<Options['token']>} token */
 export const tokenOf = async (token) =>
@@ -166,7 +166,7 @@ export class Connection {
       socket.terminate?.();
     }, lingerMs);
     // The next node may be the frozen one, and the lease is running out.
-    this.#helloMs = Math.min(lingerMs / 4, helloMsMax);
+    this.#helloMs = min(lingerMs / 4, helloMsMax);
     socket.onclose();
   }
 

@@ -9,7 +9,7 @@
 import { now } from './connection.js';
 import { timeoutMsMax } from './drain.js';
 import {
-  assign, causedBy, complete, failureOf, handlerError, jsonOf, noGenerator,
+  assign, causedBy, complete, failureOf, handlerError, jsonOf, min, noGenerator,
   problem,
 } from './messages.js';
 import { Request } from './request.js';
@@ -48,7 +48,7 @@ function abort(job) {
 function abortAt(job, until) {
   clearTimeout(job.timer);
   job.until = until;
-  job.timer = setTimeout(abort, Math.min(until - now(), timeoutMsMax), job);
+  job.timer = setTimeout(abort, min(until - now(), timeoutMsMax), job);
 }
 
 /** @param {Message} message */

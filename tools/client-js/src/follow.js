@@ -11,11 +11,18 @@ import { mistake, noGenerator, problem } from './messages.js';
 import { omissionsOf } from './omissions.js';
 import { Stream } from './stream.js';
 
-/** @param {unknown} handler */
-function checkHandler(handler) {
+/**
+ * @param {unknown} handler
+ * @param {unknown} [from]
+ */
+function check(handler, from, credit = 1) {
   if (typeof handler !== 'function')
     throw mistake('the handler must be a function');
   noGenerator(handler);
+  if (from === '')
+    throw mistake('from must not be empty');
+  if (!Number.isInteger(credit) || credit < 1)
+    throw mistake('credit must be a whole number above 0');
 }
 
 /**
@@ -70,11 +77,7 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const reportGap = () =>
     session.report(problem(410, 'gap', `events of ${channel} are missing`));
   const { credit = 64, onGap = reportGap, onEnd, recover, ...fields } = options;
-  checkHandler(onEvent);
-  if (fields.from === '')
-    throw mistake('from must not be empty');
-  if (!Number.isInteger(credit) || credit < 1)
-    throw mistake('credit must be a whole number above 0');
+  check(onEvent, fields.from, credit);
   // One for each partition: `EPOCH:OFFSET`, `earliest`, or empty for `from`.
   const places = String(recover ?? '').split(',');
   /** @type {import('../types.js').Stream[]} Empty with a single partition. */
@@ -98,11 +101,13 @@ export function subscribe(session, channel, onEvent, options = {}) {
       // Only a start at a time can miss removed events without a gap.
       note(rest.filterWarning, rest.filterErrors, rest.filterError,
         !places[index] && fields.from !== 'earliest' && rest.removed);
+      const before = places.join();
       places[index] = place;
       places.length = parts.length || 1;
       if (gap)
-        inTurn(onGap, { gap, epoch, from, ...named });
-      return op === 'event' ? inTurn(onEvent, event, places.join()) : undefined;
+        inTurn(before, onGap, { gap, epoch, from, ...named });
+      return op === 'event'
+        ? inTurn(before, onEvent, event, places.join()) : undefined;
     });
   };
   // If the channel has several partitions, eventd refuses this stream each
@@ -133,7 +138,7 @@ export function subscribe(session, channel, onEvent, options = {}) {
  * @param {WatchOptions} options
  */
 export function watch(session, group, onChange, { onGap, onEnd } = {}) {
-  checkHandler(onChange);
+  check(onChange);
   const members = new Map();
   /** @type {number | undefined} */
   let since;

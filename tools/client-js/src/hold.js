@@ -8,6 +8,7 @@
 // answered take is such a confirmation.
 
 import { Connection, now } from './connection.js';
+import { min } from './messages.js';
 import { Request } from './request.js';
 import { newTimer } from './waiting.js';
 
@@ -41,7 +42,7 @@ export function trackHold(session, onHold) {
     const grant = grants;
     const askedAt = now();
     const { status } = await new Request(session, { op: 'beat', sid },
-      { timeoutMs: Math.min(leaseMs / 2, 30_000) }).answer.catch((x) => x);
+      { timeoutMs: min(leaseMs / 2, 30_000) }).answer.catch((x) => x);
     if (grant !== grants)
       return;
     setBeatTimer(() => beat(fence, sid, leaseMs), leaseMs / 4);

@@ -7,6 +7,7 @@
 
 // A minifier can shorten these names, but not `Object.assign`.
 export const { assign } = Object;
+export const { min } = Math;
 export const jsonOf = JSON.stringify;
 
 export class EventdError extends Error {

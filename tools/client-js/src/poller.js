@@ -9,7 +9,7 @@
 /** @import { Nodes, Outcome } from './nodes.js' */
 import { closeMsMax, now, sleep } from './connection.js';
 import { stringify } from './json.js';
-import { newId } from './messages.js';
+import { min, newId } from './messages.js';
 import { groupPath } from './nodes.js';
 import { Outbox } from './outbox.js';
 import { newTimer } from './waiting.js';
@@ -80,7 +80,7 @@ export class Poller {
     this.#path = groupPath(group, 'members', this.#member);
     this.#settings = stringify({ ...more, poll: true, instance: newId() });
     this.#leaseMs = more.leaseMs ?? 6000;
-    this.#quarterMs = Math.min(Math.ceil(this.#leaseMs / 4), waitMsMax);
+    this.#quarterMs = min(Math.ceil(this.#leaseMs / 4), waitMsMax);
   }
 
   /** Resolves when the membership has ended. */
@@ -154,7 +154,7 @@ export class Poller {
       const fence = json.holder === member ? json.fence : 0;
       this.#tell({ op: 'polled', fence, sentAt });
       // The answer may have waited for us while the process was paused.
-      const givenAt = Math.min(now(), sentAt + waitMs + this.#quarterMs);
+      const givenAt = min(now(), sentAt + waitMs + this.#quarterMs);
       for (const item of json.items ?? []) {
         this.#isOldNode &&= !item.job;
         this.#tell('timeoutMs' in item
@@ -216,8 +216,8 @@ export class Poller {
         break;
       // A longer pause could cost the lease.
       const msMax
-        = this.#lease ? Math.min(this.#quarterMs / 2, pauseMsMax) : Infinity;
-      await sleep(Math.min(this.#pauseMs(failures), msMax), signal);
+        = this.#lease ? min(this.#quarterMs / 2, pauseMsMax) : Infinity;
+      await sleep(min(this.#pauseMs(failures), msMax), signal);
     }
     return { error: ended };
   }

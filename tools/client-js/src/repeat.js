@@ -6,7 +6,7 @@
 /** @import { Session } from './session.js' */
 /** @import { RequestOptions } from '../types.js' */
 import { now, silentMs, sleep } from './connection.js';
-import { outcomeUnknown, problem } from './messages.js';
+import { min, outcomeUnknown, problem } from './messages.js';
 import { timeoutOf } from './request.js';
 import { onAbort } from './waiting.js';
 
@@ -38,7 +38,7 @@ export async function repeat(session, path, request, options = {}) {
     for (let failures = 0, isRepeat = false; ; ++failures) {
       const { json, headers, error, isUnsent } = await session.nodes.ask(path, {
         ...request, signal,
-        silenceMs: Math.min(silentMs * (failures + 1), end - now()) });
+        silenceMs: min(silentMs * (failures + 1), end - now()) });
       signal.throwIfAborted();
       if (!error || !mayPass(error.status, failures))
         return { json, headers, error, isRepeat };

@@ -5,7 +5,9 @@
 
 /** @import { Message } from './messages.js' */
 import { Connection, now } from './connection.js';
-import { EventdError, mistake, outcomeUnknown, problem } from './messages.js';
+import {
+  EventdError, min, mistake, outcomeUnknown, problem,
+} from './messages.js';
 import { newTimer, onAbort } from './waiting.js';
 
 // eventd's own timeout error has more details, so give it time to arrive.
@@ -92,7 +94,7 @@ export class Request {
     } else if (op === 'unsent') {
       this.#isSent = false;
       this.#why = answer.detail;
-      this.#setTimer(() => this.start(), Math.min(
+      this.#setTimer(() => this.start(), min(
         this.#session.link.pauseMs(this.#failures++),
         this.#began + this.#timeoutMs - now()));
     } else if (op === 'error') {

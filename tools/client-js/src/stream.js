@@ -4,7 +4,7 @@
 // A stream that survives lost connections. Each time, it gets a new sid.
 
 /** @import { Message } from './messages.js' */
-import { EventdError, handlerError, problem } from './messages.js';
+import { EventdError, assign, handlerError, problem } from './messages.js';
 import { closed } from './session.js';
 import { newTimer } from './waiting.js';
 
@@ -121,17 +121,18 @@ export class Stream {
   /**
    * Runs one of the user's handlers. If that fails, the stream ends, because
    * the position of the next event would skip this one.
+   * @param {string} position Where another stream would repeat this call.
    * @param {Function | undefined} handler
    * @param {unknown[]} values
    */
-  async tell(handler, ...values) {
+  async tell(position, handler, ...values) {
     try {
       if (!this.hasEnded)
         await handler?.(...values);
     } catch (cause) {
       this.#session.tell(
         !this.hasEnded && this.#kind.onEnd || this.#session.report,
-        handlerError('a stream', cause));
+        assign(handlerError('a stream', cause), { position }));
       this.handle.close();
     }
   }
