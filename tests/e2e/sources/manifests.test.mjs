@@ -86,7 +86,7 @@ it('a source that an edit points at other files waits for the new Subscription',
   await Promise.all(['out', 'c'].map((name) => at.createChannel(name)));
   const source = fileSource(to('Channel', 'c'));
   await post(at, { ...source, spec: { ...source.spec, pattern: '*.none' } });
-  await at.reaches('FileSource', 's', { Ready: true });
+  await until(async () => readiness(await at.get(at.pathOf('FileSource', 's'))), { type: 'Ready', status: 'True' });
   has(await at.http('PATCH', `${at.pathOf('FileSource', 's')}?fieldManager=kubectl`, { spec: source.spec },
     { 'content-type': 'application/merge-patch+json' }), { status: 200 });
   await pause(500);
