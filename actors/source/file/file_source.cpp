@@ -41,8 +41,8 @@ constexpr object_schema spec({
    "and text/plain for a line."},
   {"encoding", &schemas::text,
    "In the mode Lines: the encoding of the files, such as Shift_JIS; see iconv "
-   "--list. By default, UTF-8 or UTF-16 as their byte-order mark says. Without "
-   "a mark, a line is UTF-8 or else Windows-1252."},
+   "--list. A byte-order mark overrides it. By default, UTF-8. A line that "
+   "does not fit is sent as binary data."},
   {"settle", &schemas::duration,
    "A file counts as complete once it has not changed for this long. So does a "
    "last line without a newline. By default, PT2S."},

@@ -17,8 +17,7 @@ struct file_spec {
   bool lines = false;   ///< An event for each line, not for each file.
   bool content = false; ///< Each event carries its file's content.
   int64_t settle_ms = 2'000;
-  /// The encoding of lines, as iconv names it. If empty, `text_decoder`
-  /// guesses.
+  /// The encoding of lines, as iconv names it. If empty, UTF-8.
   std::string encoding;
   std::string content_type; ///< If empty, the default of the mode.
 };

@@ -8,11 +8,8 @@
 #include <cstdint>
 #include <utility>
 
-#include <iconv.h>
-
 #include <boost/json/parse.hpp>
 
-#include "actors/base/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
@@ -66,18 +63,6 @@ size_t cut_of(std::string_view bytes, line_form form) {
 
 } // namespace
 
-text_mark text_mark_of(std::string_view begin) {
-  if (begin.starts_with("\xef\xbb\xbf"))
-    return text_mark::utf8;
-  if (begin.starts_with("\xff\xfe"))
-    return text_mark::utf16_le;
-  return begin.starts_with("\xfe\xff") ? text_mark::utf16_be : text_mark::none;
-}
-
-size_t size_of(text_mark mark) {
-  return std::array<size_t, 4>{0, 3, 2, 2}.at(static_cast<size_t>(mark));
-}
-
 std::optional<found_line> find_line(std::string_view bytes, line_form form,
                                     bool is_last) {
   auto width = width_of(form);
@@ -97,71 +82,21 @@ std::optional<found_line> find_line(std::string_view bytes, line_form form,
   return found_line{text, has_end ? end + width : end};
 }
 
-namespace {
-
-/// Whether `iconv_open` has failed, as it does for an unknown encoding.
-bool is_refused(iconv_t x) {
-  return reinterpret_cast<intptr_t>(x) == -1;
-}
-
-} // namespace
-
 std::optional<line_form> form_of_encoding(const std::string& encoding) {
-  auto* open = ::iconv_open(encoding.c_str(), "UTF-8");
-  if (is_refused(open))
+  using namespace std::string_view_literals;
+  // Without a byte order in its name, the machine's would decide.
+  if (auto name = ascii::lower(encoding); name == "utf-16" || name == "utf16")
     return {};
-  std::string text = "\n";
-  std::array<char, 16> encoded{};
-  auto* in = text.data();
-  auto* out = encoded.data();
-  auto in_left = text.size();
-  auto out_left = encoded.size();
-  ::iconv(open, &in, &in_left, &out, &out_left);
-  ::iconv_close(open);
-  std::string_view feed{encoded.data(), encoded.size() - out_left};
-  if (feed == "\n")
-    return line_form::one_byte;
-  if (feed == std::string_view{"\n\0", 2})
-    return line_form::utf16_le;
-  if (feed == std::string_view{"\0\n", 2})
-    return line_form::utf16_be;
+  for (auto [bytes, form] : {std::pair{"\n"sv, line_form::one_byte},
+                             {"\n\0"sv, line_form::utf16_le},
+                             {"\0\n"sv, line_form::utf16_be}}) {
+    std::string text;
+    if (auto decoder = text_decoder::of(encoding))
+      decoder->decode(bytes, text);
+    if (text == "\n" && bytes.empty())
+      return form;
+  }
   return {};
-}
-
-void text_decoder::closer::operator()(void* handle) const {
-  ::iconv_close(handle);
-}
-
-text_decoder::converter text_decoder::open(const std::string& encoding) {
-  auto* handle = ::iconv_open("UTF-8", encoding.c_str());
-  return converter{is_refused(handle) ? nullptr : handle};
-}
-
-std::optional<std::string> text_decoder::decode(std::string_view text,
-                                                const std::string& encoding) {
-  if (encoding.empty() && is_utf8(text))
-    return std::string{text};
-  auto name = encoding.empty() ? "WINDOWS-1252" : encoding;
-  auto found = opened_.find(name);
-  if (found == opened_.end())
-    found = opened_.emplace(name, open(name)).first;
-  auto* converter = found->second.get();
-  if (!converter)
-    return {};
-  std::string given{text};
-  std::string decoded(3 * text.size() + 16, '\0'); // '€' has three bytes.
-  auto* in = given.data();
-  auto* out = decoded.data();
-  auto in_left = given.size();
-  auto out_left = decoded.size();
-  ::iconv(converter, nullptr, nullptr, nullptr, nullptr);
-  if (::iconv(converter, &in, &in_left, &out, &out_left)
-      == static_cast<size_t>(-1))
-    return {};
-  decoded.resize(decoded.size() - out_left);
-  if (!is_utf8(decoded))
-    return {};
-  return decoded;
 }
 
 bool is_json_type(std::string_view content_type) {
@@ -201,7 +136,7 @@ bool is_complete_json(std::string_view text) {
 class line_splitter {
 public:
   explicit line_splitter(const text_piece& piece)
-    : piece_(piece), bytes_(piece.bytes), encoding_(piece.encoding) {
+    : piece_(piece), bytes_(piece.bytes) {
     made_.end = std::min(piece.at, bytes_.size());
     read_mark();
     if (piece.has_rest) {
@@ -228,17 +163,19 @@ private:
       made_.mark = text_mark_of(bytes_);
       made_.end = size_of(made_.mark);
     }
-    if (made_.mark == text_mark::utf16_le) {
-      form_ = line_form::utf16_le;
-      encoding_ = "UTF-16LE";
-    } else if (made_.mark == text_mark::utf16_be) {
-      form_ = line_form::utf16_be;
-      encoding_ = "UTF-16BE";
-    } else if (made_.mark == text_mark::utf8) {
-      encoding_.clear();
-    } else if (!encoding_.empty()) {
-      form_ = form_of_encoding(encoding_).value_or(form_);
+    std::string charset{charset_of(made_.mark, piece_.encoding)};
+    decoder_ = text_decoder::of(charset);
+    form_ = form_of_encoding(charset).value_or(form_);
+  }
+
+  /// Returns nothing if the bytes do not fit the charset.
+  std::optional<std::string> decode(std::string_view bytes) {
+    std::string text;
+    if (decoder_) {
+      decoder_->decode(bytes, text);
+      decoder_->finish(text);
     }
+    return bytes.empty() ? std::optional{std::move(text)} : std::nullopt;
   }
 
   /// Returns false if the piece has no more lines, or the batch is full.
@@ -257,7 +194,7 @@ private:
     if (!line)
       return false;
     auto raw = rest.substr(0, line->text);
-    auto text = decoder_.decode(raw, encoding_);
+    auto text = decode(raw);
     auto has_end = line->goes_on || hole != rest.npos
                    || ends_with(rest.substr(0, line->whole), '\n', form_);
     if (piece_.is_json && !has_end && !is_blank(text)
@@ -297,9 +234,8 @@ private:
 
   const text_piece& piece_;
   std::string_view bytes_;
-  std::string encoding_;
   line_form form_ = line_form::one_byte;
-  text_decoder decoder_;
+  std::optional<text_decoder> decoder_;
   text_lines made_;
   size_t size_ = 0; ///< The size of all data in `made_`.
 };

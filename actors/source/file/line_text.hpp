@@ -5,12 +5,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "actors/base/text/charset.hpp"
 
 /// Finds lines in the bytes of a file, and reads them as text.
 namespace eventd::actors {
@@ -21,13 +21,6 @@ inline constexpr size_t line_bytes_max = size_t{256} << 10;
 
 /// How a line feed is encoded.
 enum class line_form : uint8_t { one_byte, utf16_le, utf16_be };
-
-/// The byte-order mark at the start of a file.
-enum class text_mark : uint8_t { none, utf8, utf16_le, utf16_be };
-
-text_mark text_mark_of(std::string_view begin);
-/// Returns how many bytes the mark has: 0, 3, 2 or 2.
-size_t size_of(text_mark mark);
 
 struct found_line {
   size_t text = 0;      ///< Bytes of the line without its end.
@@ -46,25 +39,6 @@ std::optional<found_line> find_line(std::string_view bytes, line_form form,
 /// decoding everything before it.
 std::optional<line_form> form_of_encoding(const std::string& encoding);
 
-/// Converts text to UTF-8 with the system's iconv.
-class text_decoder {
-public:
-  /// Returns none if `text` is not valid in this encoding.
-  /// @param encoding as in `iconv --list`. If empty, the text is UTF-8 or else
-  ///   Windows-1252, which contains Latin-1.
-  std::optional<std::string> decode(std::string_view text,
-                                    const std::string& encoding);
-
-private:
-  struct closer {
-    void operator()(void* handle) const;
-  };
-  using converter = std::unique_ptr<void, closer>;
-
-  static converter open(const std::string& encoding);
-  std::map<std::string, converter> opened_; ///< One or two. Null if unknown.
-};
-
 /// True for application/json, and for the other media types of JSON lines.
 bool is_json_type(std::string_view content_type);
 
@@ -82,7 +56,7 @@ struct text_piece {
   bool has_rest = false;      ///< Nothing but NUL bytes follows in the file.
   bool is_last = false;       ///< Also, the file has stopped growing.
   text_mark mark = text_mark::none; ///< The byte-order mark, if seen.
-  std::string encoding = {};        ///< As for `text_decoder`.
+  std::string encoding = {};        ///< As for `text_decoder::of`.
   bool is_json = false;
   size_t lines_max = 1'000;
   /// Limits the data of all lines together. The first line may exceed it.

@@ -80,6 +80,11 @@ hook_answer receiver::answer(hook_request request, int64_t now_ms) const {
   add("subject", values.find(rules.subject));
   add("partitionkey", usable_id(values.find(rules.partition_key)));
   add(rules.extension_name, values.find(rules.extension));
+  if (const auto& field = values.unreadable_field(); !field.empty())
+    answer.warning
+      = "the field " + field
+        + " of a request is not in its charset, so it was not "
+          "used; the sender must use UTF-8, or declare its charset";
   add("time", to_rfc3339(now_ms));
   add("datacontenttype", header_in(request.headers, "Content-Type"));
   event.kind = request.body.empty() ? data_kind::none : data_kind::binary;

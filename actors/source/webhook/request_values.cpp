@@ -4,14 +4,13 @@
 #include "actors/source/webhook/request_values.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <charconv>
 #include <optional>
 
 #include <openssl/sha.h>
 #include <simdjson.h>
 
-#include "actors/base/text/utf8.hpp"
+#include "actors/base/text/charset.hpp"
 #include "actors/source/origin_reply.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -24,61 +23,22 @@ constexpr std::string_view json_spaces = " \t\r\n";
 /// Returns the text from its first bracket on, or "" if it is not JSON. Many
 /// senders name a wrong Content-Type, or none.
 std::string_view json_in(std::string_view body) {
-  if (body.starts_with("\xef\xbb\xbf"))
-    body.remove_prefix(3);
   body.remove_prefix(
     std::min(body.find_first_not_of(json_spaces), body.size()));
   return body.starts_with('{') || body.starts_with('[') ? body : "";
 }
 
-/// Reads each byte that is no part of a UTF-8 character as Latin-1, so that one
-/// stray byte does not change the other values.
-std::string in_utf8(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    auto lead = static_cast<unsigned char>(text.front());
-    auto character = text.substr(0, std::max(1, std::countl_one(lead)));
-    if (lead < 0x80 || is_utf8(character)) {
-      out += character;
-      text.remove_prefix(character.size());
-    } else {
-      out += static_cast<char>(0xc0U | lead >> 6U);
-      out += static_cast<char>(0x80U | (lead & 0x3fU));
-      text.remove_prefix(1);
-    }
-  }
-  return out;
-}
+/// Stands for a byte that does not fit, so that it spoils only its own value.
+constexpr std::string_view unfit_byte = "\xef\xbf\xbd";
 
-/// Returns JSON in UTF-16 or Latin-1 as UTF-8, or none if it needs no change.
-/// The event keeps the original.
-std::optional<std::string> json_in_utf8(std::string_view body) {
-  auto is_little
-    = body.starts_with("\xff\xfe") || (body.size() > 1 && body[1] == 0);
-  auto is_big = body.starts_with("\xfe\xff") || body.starts_with('\0');
-  if (!is_little && !is_big)
-    return is_utf8(body) ? std::nullopt : std::optional{in_utf8(body)};
-  std::string text;
-  for (; body.size() >= 2; body.remove_prefix(2)) {
-    auto low = static_cast<unsigned char>(body[is_big ? 1 : 0]);
-    auto high = static_cast<unsigned char>(body[is_big ? 0 : 1]);
-    if (high == 0 && low < 0x80) {
-      text += static_cast<char>(low);
-    } else if (!text.empty() || high != 0xfe) { // Not the byte-order mark.
-      ascii::append_hex(text += "\\u", high);
-      ascii::append_hex(text, low);
-    }
-  }
-  return text;
-}
-
-std::string form_field(std::string_view form, std::string_view name) {
+/// Returns the value as it is sent, with its escapes.
+std::string_view form_field(std::string_view form, std::string_view name) {
   while (!form.empty()) {
     auto pair = form.substr(0, form.find('&'));
     form.remove_prefix(std::min(pair.size() + 1, form.size()));
     if (auto at = pair.find('=');
         at != pair.npos && form_decoded(pair.substr(0, at)) == name)
-      return in_utf8(form_decoded(pair.substr(at + 1)));
+      return pair.substr(at + 1);
   }
   return {};
 }
@@ -156,16 +116,37 @@ request_values::request_values(const hook_request& request)
 
 request_values::~request_values() = default;
 
+std::string request_values::text_of(std::string_view bytes) {
+  // Each unfit byte costs a pass over the rest.
+  constexpr size_t unfit_bytes_max = 100;
+  auto mark = text_mark_of(bytes);
+  bytes.remove_prefix(size_of(mark));
+  auto declared = charset_in(header_in(request_.headers, "Content-Type"));
+  auto decoder
+    = text_decoder::of(charset_of(mark, declared)).value_or(text_decoder{});
+  std::string text;
+  decoder.decode(bytes, text);
+  for (size_t i = 0; !bytes.empty() && i < unfit_bytes_max; ++i) {
+    has_unfit_bytes_ = true;
+    text += unfit_byte;
+    bytes.remove_prefix(1);
+    decoder.decode(bytes, text);
+  }
+  decoder.finish(text);
+  return text;
+}
+
 void request_values::open_body() {
   constexpr std::string_view form = "application/x-www-form-urlencoded";
   is_open_ = true;
-  auto converted = json_in_utf8(request_.body);
-  auto json = json_in(converted ? *converted : std::string_view{request_.body});
+  auto text = text_of(request_.body);
+  auto json = json_in(text);
   auto type = header_in(request_.headers, "Content-Type");
   is_form_ = json.empty() && ascii::iequals(type.substr(0, form.size()), form);
-  auto payload = is_form_ ? form_field(request_.body, "payload") : "";
-  if (is_form_)
-    json = json_in(payload);
+  if (is_form_) {
+    text = text_of(form_decoded(form_field(request_.body, "payload")));
+    json = json_in(text);
+  }
   if (json.empty())
     return;
   json_ = std::make_unique<json_body>(json);
@@ -175,10 +156,19 @@ void request_values::open_body() {
 }
 
 std::string request_values::field(std::string_view path) {
+  auto value = any_field(path);
+  if (!has_unfit_bytes_ || !value.contains(unfit_byte))
+    return value;
+  unreadable_field_ = path;
+  return {};
+}
+
+std::string request_values::any_field(std::string_view path) {
   if (!is_open_)
     open_body();
   if (!json_)
-    return is_form_ ? form_field(request_.body, path) : "";
+    return is_form_ ? text_of(form_decoded(form_field(request_.body, path)))
+                    : "";
   // After a syntax error, simdjson must not read the document again.
   if (!json_->document.is_alive())
     return {};

@@ -36,16 +36,24 @@ public:
 
   /// Returns a string, or the raw text of a number or boolean, or else "". If
   /// the body is a form with JSON in its field `payload`, it reads that JSON.
+  /// A string that does not fit the body's charset counts as missing.
   std::string field(std::string_view path);
+
+  /// Returns the last field that has not fitted the charset, or "".
+  const std::string& unreadable_field() const { return unreadable_field_; }
 
 private:
   struct json_body;
 
+  std::string text_of(std::string_view bytes);
   void open_body();
+  std::string any_field(std::string_view path);
 
   const hook_request& request_;
   bool is_open_ = false;
   bool is_form_ = false;
+  bool has_unfit_bytes_ = false;
+  std::string unreadable_field_;
   std::unique_ptr<json_body> json_; ///< Null if the body has no JSON.
 };
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/base/text/charset.hpp"
 #include "actors/base/tracing/trace_context.hpp"
 #include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "runtime/base/cloudevents/media_type.hpp"
@@ -93,7 +94,6 @@ result<mode> mode_of(std::string_view content_type) {
     return refused(
       "only the JSON format of CloudEvents is supported: "
       "application/cloudevents+json or application/cloudevents-batch+json");
-  // Which of them it is, the bytes themselves tell.
   if (!is_utf8_charset(*type) && !is_utf16_charset(*type))
     return refused("the charset of a JSON event can only be utf-8 or utf-16");
   return is_batch ? mode::batch : mode::structured;
@@ -207,7 +207,7 @@ result<uint32_t> append(std::string& out, std::span<const field> headers,
     return failure{ec::unsupported_media, "a reply cannot be a batch"};
   std::string memory;
   if (*how != mode::binary) {
-    auto text = decoded(body, memory);
+    auto text = decoded(body, memory, actors::charset_in(in->content_type));
     if (!text)
       return failure{ec::invalid_event, text.error().detail};
     in->body = *text;

@@ -24,14 +24,18 @@ size_t character_bytes(std::string_view x);
 failure failure_at(std::string_view text, size_t position,
                    const std::string& what);
 
-/// Turns JSON, YAML or NDJSON into UTF-8 without a byte-order mark. It accepts
-/// what editors and shells save: UTF-8, or UTF-16 that begins with a mark or an
-/// ASCII character. Every reader of such a text calls this first. It does not
-/// change line ends.
+/// Says that a text ends at the front of `rest`, which does not fit the
+/// charset.
+std::string why_unfit(std::string_view rest, std::string_view charset);
+
+/// Turns JSON, YAML or NDJSON into UTF-8 without a byte-order mark, as
+/// charset.hpp describes. Every reader of such a text calls this first. It does
+/// not change line ends.
 /// @returns a view into `bytes` if that is UTF-8 already, and otherwise into
-///   `memory`, which then needs at most 1.5 times their size
+///   `memory`, which then needs at most 3 times their size
 /// @errors `ec::invalid_request`, from `failure_at`: it has another encoding
-result<std::string_view> decoded(std::string_view bytes, std::string& memory);
+result<std::string_view> decoded(std::string_view bytes, std::string& memory,
+                                 std::string_view declared = {});
 
 /// Replaces each CR that no LF follows by an LF. YAML and PEM allow such line
 /// ends, but yaml-cpp and OpenSSL do not know them.

@@ -3,6 +3,7 @@
 
 #include "runtime/gateway/bus/call_text.hpp"
 
+#include "actors/base/text/charset.hpp"
 #include "actors/base/text/debug_log.hpp"
 #include "actors/base/text/utf8.hpp"
 #include "runtime/base/cloudevents/json_fields.hpp"
@@ -145,7 +146,8 @@ result<void> decode_json_body(actors::call_body& body) {
   if (body.bytes.empty() || !type || !is_json(*type))
     return {};
   std::string memory;
-  auto text = EVENTD_TRY(decoded(body.bytes, memory));
+  auto text
+    = EVENTD_TRY(decoded(body.bytes, memory, actors::charset_in(body.type)));
   cloudevents::json_reader in{text, limits::json_depth_max};
   if (cloudevents::json_value value; !in.read_value(value) || !in.at_end())
     return failure_at(text, in.position(), "the body is not valid JSON");

@@ -230,7 +230,7 @@ it('one malformed message refuses the whole request, and nothing is done', async
 it('a body is read however it was saved, and whatever curl calls it', async (at) => {
   const form = { 'content-type': 'application/x-www-form-urlencoded' };
   for (const encode of [
-    (x) => `\r\n ${x}\r\n`, (x) => Buffer.from(`\ufeff${x}\n`), (x) => Buffer.from(x, 'utf16le'),
+    (x) => `\r\n ${x}\r\n`, (x) => Buffer.from(`\ufeff${x}\n`),
     (x) => Buffer.from(`\ufeff${x}\r\n`, 'utf16le'), (x) => Buffer.from(`\ufeff${x}`, 'utf16le').swap16(),
   ]) {
     const saved = (x) => encode(JSON.stringify(x, undefined, 1));

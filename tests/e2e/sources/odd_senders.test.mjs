@@ -46,18 +46,26 @@ it('reads other charsets, odd types and gzip', async (at) => {
     [Buffer.from(json(1), 'latin1'), { 'content-type': 'application/json; charset=ISO-8859-1' }],
     [Buffer.from(`\ufeff${json(2)}`, 'utf16le'), { 'content-type': 'json', 'content-encoding': 'identity' }],
     [Buffer.concat([gzipSync(json(3)), gzipSync(' '.repeat(200_000))]), { 'content-encoding': 'gzip' }],
-    ['id=4&type=paid&name=M%FCller', { 'content-type': 'application/x-www-form-urlencoded; a=b=c' }],
+    ['id=4&type=paid&name=M%FCller', { 'content-type': 'application/x-www-form-urlencoded; charset=windows-1252; a=b=c' }],
     [Buffer.concat([Buffer.from('{"odd": "\xe9",', 'latin1'), Buffer.from(json(5).slice(1))]), { 'content-type': 'text/plain; x; a=b' }],
   ];
   for (const [body, headers] of ways)
     has(await send(at, body, { ...token, ...headers }), { status: 200 });
   await at.holds('c', ['application/json', 'application/json; charset=ISO-8859-1', 'application/octet-stream', undefined,
-    'application/x-www-form-urlencoded; a="b=c"', 'text/plain; a=b']
+    'application/x-www-form-urlencoded; charset=windows-1252; a="b=c"', 'text/plain; a=b']
     .map((datacontenttype, id) => ({ id: `${id}`, type: 'paid', partitionkey: 'Müller', datacontenttype })));
   const whole = gzipSync(json(4));
   for (const [body, coding, status] of [[gzipSync(Buffer.alloc(2 ** 20 + 1)), 'gzip', 413], [json(4), 'gzip', 400],
     [whole.subarray(0, -3), 'gzip', 400], [whole, 'br', 415]])
     has(await send(at, body, { ...token, 'content-encoding': coding }), { status });
+});
+
+it('reads a value in the declared charset, and guesses none', async (at) => {
+  await createSource(at, 'token', { subject: { field: 'name' } });
+  for (const more of ['; charset=windows-1252', ''])
+    has(await send(at, Buffer.from('{"name": "\x8akoda"}', 'latin1'), { ...token, 'content-type': `application/json${more}` }), { status: 200 });
+  await at.holds('c', [{ subject: 'Škoda' }, { subject: undefined, data_base64: /./ }]);
+  await until(async () => JSON.stringify((await at.get(at.pathOf('WebhookSource', 'in'))).status), /the field name .* not in its charset/);
 });
 
 it('accepts a signature of the compressed body, and of the plain one', async (at) => {

@@ -106,21 +106,6 @@ TEST_CASE("holes are no text, and only a whole value is a line of JSON",
   CHECK_FALSE(is_json_type("text/plain; like=json"));
 }
 
-TEST_CASE("each encoding becomes UTF-8, and no other bytes do",
-          "[source][files]") {
-  text_decoder x;
-  CHECK(x.decode("é", "") == "é");
-  CHECK(x.decode("caf\xe9 \x80", "") == "café €");
-  CHECK_FALSE(x.decode("\x81\xff", "")); // No such character.
-  CHECK(x.decode("\x83\x65\x83\x58\x83\x67", "SHIFT_JIS") == "テスト");
-  CHECK(x.decode("\x3d\xd8\x00\xde"s, "UTF-16LE") == "😀");
-  CHECK_FALSE(x.decode("\x00\xde"s, "UTF-16LE")); // Half a character.
-  CHECK(x.decode("é", "UTF-8") == "é");
-  CHECK_FALSE(x.decode("caf\xe9", "UTF-8"));
-  CHECK_FALSE(x.decode("\xf4\x90\x80\x80", "UTF-8"));
-  CHECK_FALSE(x.decode("a", "no-such-encoding"));
-}
-
 TEST_CASE("only encodings with a plain line feed have lines",
           "[source][files]") {
   CHECK(form_of_encoding("latin1") == line_form::one_byte);

@@ -215,7 +215,7 @@ TEST_CASE("the JSON of an event is decoded, the body of a binary one is not",
   std::string utf16 = "\xff\xfe";
   for (auto c : event)
     utf16 += {c, '\0'};
-  for (const auto& body : {"\xef\xbb\xbf" + event, utf16, utf16.substr(2)})
+  for (const auto& body : {"\xef\xbb\xbf" + event, utf16})
     CHECK(granted(publish_json(body))[0].data() == R"("x")");
   for (const auto* charset : {"UTF-16", "utf-16le"}) {
     auto type = std::string{"application/cloudevents+json; charset="} + charset;

@@ -11,9 +11,9 @@ using namespace std::string_literals;
 
 namespace {
 
-std::string text_of(std::string_view bytes) {
+std::string text_of(std::string_view bytes, std::string_view declared = {}) {
   std::string memory;
-  auto text = decoded(bytes, memory);
+  auto text = decoded(bytes, memory, declared);
   return text ? std::string{*text} : "refused: " + text.error().detail;
 }
 
@@ -34,9 +34,8 @@ TEST_CASE("a text is read in each encoding that editors save",
   CHECK(text_of("\xef\xbb\xbf{}") == "{}");
   CHECK(text_of("\xff\xfe{\0}\0"s) == "{}");
   CHECK(text_of("\xfe\xff\0{\0}"s) == "{}");
-  // Without a mark, the first character shows the byte order.
-  CHECK(text_of("{\0\x3d\xd8\0\xde}\0"s) == "{😀}");
-  CHECK(text_of("\0{\x20\xac\0}"s) == "{€}");
+  CHECK(text_of("{\0\x3d\xd8\0\xde}\0"s, "utf-16le") == "{😀}");
+  CHECK(text_of("\0{\x20\xac\0}"s, "utf-16be") == "{€}");
   CHECK(text_of("").empty());
   CHECK(text_of("\xff\xfe").empty());
 }
@@ -60,9 +59,9 @@ TEST_CASE("a text in another encoding is refused with its place",
          {"a: \xed\xa0\x80", "1:4", "not UTF-8"},
          {"\xe2\x82", "1:1", "not UTF-8"},
          {std::string(1 << 20, 'a') + "\xff", "1:1048577", "byte FF"},
-         {"{\0\n\0\0\xdc"s, "2:1", "half a character"},
-         {"{\0\n\0\x3d\xd8"s, "2:1", "half a character"},
-         {"{\0}"s, "1:2", "ends inside a character"},
+         {"\xff\xfe{\0\n\0\0\xdc"s, "2:1", "not UTF-16LE"},
+         {"\xff\xfe{\0\n\0\x3d\xd8"s, "2:1", "not UTF-16LE"},
+         {"{\0}\0"s, "1:2", "as UTF-16 with a byte-order mark"},
        }) {
     INFO(field);
     std::string memory;
@@ -88,6 +87,6 @@ TEST_CASE("a place is told by line and column", "[runtime][unicode]") {
 
 TEST_CASE("a CR alone ends a line", "[runtime][unicode]") {
   CHECK(decoded_lines("a\rb\r\nc\n\r\r").value() == "a\nb\r\nc\n\n\n");
-  CHECK(decoded_lines("a\0\r\0"s).value() == "a\n");
+  CHECK(decoded_lines("\xfe\xff\0a\0\r"s).value() == "a\n");
   CHECK(decoded_lines("a\rb\xff").error().field == "2:2");
 }

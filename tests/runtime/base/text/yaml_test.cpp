@@ -223,8 +223,7 @@ TEST_CASE("a YAML text that can not be decoded is refused with its place",
   for (auto& text : {"\xEF\xBB\xBF" // The mark of the order of bytes.
                      "a: \"\xC3\xA9\"\n"s,
                      "\xFF\xFE"
-                     "a\0:\0 \0\xE9\0\r\0\n\0"s,
-                     "{\0\"\0a\0\"\0:\0\"\0\xE9\0\"\0}\0"s})
+                     "a\0:\0 \0\xE9\0\r\0\n\0"s})
     CHECK(parsed(text) == "{\"a\":\"\xC3\xA9\"}\n");
   struct row {
     std::string yaml;
