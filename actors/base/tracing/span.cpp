@@ -25,13 +25,6 @@ uint64_t hex_number(std::string_view digits) {
   return number;
 }
 
-/// W3C Trace Context forbids the version ff, and ids that are all zeros.
-bool is_usable_parent(std::string_view text) {
-  return is_traceparent(text) && !text.starts_with("ff")
-         && text.substr(3, 32).find_first_not_of('0') != text.npos
-         && hex_number(text.substr(36, 16)) != 0;
-}
-
 uint64_t trace_flags_of(std::string_view parent) {
   return hex_number(parent.substr(53, 2));
 }
@@ -92,7 +85,7 @@ void span::set(std::string_view key, uint64_t number) {
 }
 
 void span::link_to(std::string_view context) {
-  if (is_usable_parent(context) && data.links.size() < limits::span_links_max
+  if (is_traceparent(context) && data.links.size() < limits::span_links_max
       && std::ranges::count(data.links, context) == 0)
     data.links.emplace_back(context);
 }
@@ -112,7 +105,7 @@ span_ptr begin_span(trace_context parent, without_trace otherwise) {
   auto* sink = span_output.load();
   if (!sink)
     return nullptr;
-  if (!is_usable_parent(parent.parent)) {
+  if (!is_traceparent(parent.parent)) {
     if (otherwise == without_trace::skip && sink->sampler.ratio < 1)
       return nullptr;
     auto random = sink->random();
@@ -135,7 +128,7 @@ span_ptr begin_span(trace_context parent, without_trace otherwise) {
 
 span_ptr begin_linked_span(trace_context origin) {
   auto* sink = span_output.load();
-  if (!sink || !is_usable_parent(origin.parent))
+  if (!sink || !is_traceparent(origin.parent))
     return begin_span({}, without_trace::skip);
   if (!is_sampled(sink->sampler, origin.parent))
     return nullptr;

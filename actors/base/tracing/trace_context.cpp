@@ -59,7 +59,10 @@ bool is_traceparent(std::string_view text) {
     if (dash ? c != '-' : !hex)
       return false;
   }
-  return true;
+  // W3C Trace Context forbids the version ff, and ids that are all zeros.
+  return !text.starts_with("ff")
+         && text.substr(3, 32).find_first_not_of('0') != text.npos
+         && text.substr(36, 16).find_first_not_of('0') != text.npos;
 }
 
 trace_context trace_of(const event_view& event) {
