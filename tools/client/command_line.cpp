@@ -239,9 +239,21 @@ command command::add_choice(const std::string& name,
   return {parser_->add_option_group(name, about)->require_option(1), chosen_};
 }
 
+/// A command keeps those examples of its parent that show it.
+static std::string footer_for(const std::string& name,
+                              std::string_view inherited) {
+  std::string footer;
+  while (!inherited.empty())
+    if (std::string line{take_word(inherited, '\n')};
+        !line.starts_with("  eventctl ") || line.contains(' ' + name + ' '))
+      footer += line + (inherited.empty() ? "" : "\n");
+  return footer;
+}
+
 command command::add_subcommand(const std::string& name,
                                 const std::string& about) const {
   auto* added = parser_->add_subcommand(name, about);
+  added->footer(footer_for(name, parser_->get_footer()));
   return {added->group(section_.empty() ? "Subcommands" : section_), chosen_};
 }
 

@@ -325,6 +325,8 @@ void add_backup(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "backup",
     "Back up the events, objects, cursors and keys of a running node");
+  command.footer("Examples:\n  eventctl backup monday.backup\n"
+                 "  eventctl backup --verify monday.backup");
   command.add_option("FILE", &x->file,
                      "Backup file, for eventd --restore; - is standard output");
   command.add_flag("--no-confirm", x->never_confirms,

@@ -247,8 +247,9 @@ struct builder {
     auto list
       = add(app, "connections",
             "List or close the AMQP connections of all nodes", connections);
-    list.footer("Examples:\n  eventctl connections -A\n  eventctl connections "
-                "close ID -n shop");
+    list.footer("Examples:\n  eventctl connections -A\n"
+                "  eventctl connections get ID -n shop\n"
+                "  eventctl connections close ID -n shop");
     list.add_flag("-A,--all-namespaces", given->all,
                   "List the connections of all namespaces");
     auto get = add(list, "get", "Show a connection and its client properties",

@@ -122,6 +122,8 @@ void add_scheduled(tools::command app, const globals& shared) {
   parent.require_subcommand();
   parent.footer(
     "Examples:\n  eventctl scheduled list shop/reminders\n"
+    "  eventctl scheduled get shop/reminders --id remind-7 --source /shop\n"
+    "  eventctl scheduled send shop/reminders --id remind-7 --source /shop\n"
     "  eventctl scheduled cancel shop/reminders --id remind-7 "
     "--source /shop\n\n"
     "get, send and cancel exit with 4 if it is too late, and with 3 "

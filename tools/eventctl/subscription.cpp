@@ -113,6 +113,7 @@ tools::command add_follower(tools::command app, const globals& shared,
   parent.require_subcommand();
   parent.footer("Examples:\n  eventctl " + kind.word
                 + " pause billing -n shop\n  eventctl " + kind.word
+                + " resume billing -n shop\n  eventctl " + kind.word
                 + " seek billing --to 1200\n  eventctl " + kind.word
                 + " seek billing --since 1h");
   add_verb(parent, shared, kind, "pause", "paused", "Stop delivering events");
