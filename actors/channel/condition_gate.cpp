@@ -58,6 +58,10 @@ void note_outcome(const conflict_search& search, pending_append& pending) {
   auto at = std::to_string(hit->value);
   if (search.is_retry())
     pending.settle_as_retry(*hit);
+  else if (!search.problem().empty())
+    pending.settle_as_refused(
+      0, cannot_check({ec::invalid_request,
+                       "its filter fails at " + search.problem(), "filter"}));
   else if (search.is_conflict())
     pending.settle_as_refused(0, {ec::condition_failed,
                                   "a conflicting event was stored at offset "

@@ -95,7 +95,10 @@ bool conflict_search::look_at(const event_view& event) {
     is_conflict_ = subjects_.empty()
                      ? *verdict == filter_verdict::match
                      : std::ranges::binary_search(subjects_, subject_of(event));
-    if (!is_conflict_ && !is_own)
+    if (*verdict == filter_verdict::error && !is_own
+        && !filter_.rules_out(event))
+      problem_ = filter_.problem(event, next_);
+    else if (!is_conflict_ && !is_own)
       return true;
     hit_ = next_;
   }

@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -15,7 +16,8 @@
 namespace eventd::actors {
 
 /// Goes through a log on behalf of one conditional request, and stops at the
-/// first event that conflicts with it, or that is its own.
+/// first event that conflicts with it, that is its own, or on which its filter
+/// fails.
 ///
 /// If an earlier attempt was stored, no conflict lies before its events, and
 /// they follow each other. So a retry always finds itself first. Pure.
@@ -52,6 +54,8 @@ public:
   bool is_retry() const { return own_events_ == request_.size(); }
   /// Whether the event at `hit()` matches. If not, it is one of the request's.
   bool is_conflict() const { return is_conflict_; }
+  /// If not empty, the filter has failed at `hit()`: "offset N: why".
+  const std::string& problem() const { return problem_; }
 
 private:
   /// Returns false if it needs a job.
@@ -64,6 +68,7 @@ private:
   std::shared_ptr<const event_lookup> lookup_;
   log_offset next_;
   std::optional<log_offset> hit_;
+  std::string problem_;
   size_t own_events_ = 0;
   bool is_conflict_ = false;
   bool is_over_ = false;

@@ -32,8 +32,8 @@ struct event_interest {
   std::vector<uint64_t> keys;
 };
 
-/// Whether the filter may fail on an event that lacks this attribute. The
-/// filter must then see such events, so that the error is counted.
+/// Whether the filter is left in doubt by an event that lacks this attribute.
+/// It must then see such events, so that a misspelt name shows.
 bool may_fail_without(const event_filter& filter, const std::string& name);
 
 /// Returns null if the filter has to check every event.

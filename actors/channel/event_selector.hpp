@@ -27,6 +27,8 @@ public:
 
   const event_filter& filter() const { return filter_; }
 
+  const name_census& names() const { return names_; }
+
   /// Returns the counts since the last call.
   erase_tally take_tally() { return std::exchange(tally_, {}); }
 
@@ -37,7 +39,7 @@ public:
       return false;
     auto [verdict, why] = filter_.takes_all()
                             ? std::pair{filter_verdict::match, std::string{}}
-                            : filter_.explain(event);
+                            : filter_.explain(event, &names_);
     if (verdict == filter_verdict::error && !filter_.rules_out(event)
         && tally_.filter_errors++ == 0)
       tally_.filter_error
@@ -51,6 +53,7 @@ private:
   event_filter filter_;
   std::vector<uint64_t> offsets_;
   erase_tally tally_;
+  name_census names_;
 };
 
 } // namespace eventd::actors

@@ -142,8 +142,9 @@ struct warning_finder {
         + to->kind + " takes the event");
   }
 
-  void look_at_condition(std::string_view text, const std::string& path) {
-    for (const auto& warning : filter_warnings(text))
+  void add_all(const std::vector<std::string>& warnings,
+               const std::string& path) {
+    for (const auto& warning : warnings)
       found.push_back(path + ' ' + warning);
   }
 
@@ -159,7 +160,7 @@ struct warning_finder {
       if (key == "all" || key == "any" || key == "not")
         look_at_filters(value, path_to(path, key));
       else if (key.ends_with("sql") && value.is_string())
-        look_at_condition(value.get_string(), path_to(path, key));
+        add_all(filter_warnings(value.get_string()), path_to(path, key));
   }
 
   std::vector<std::string> found;
@@ -175,8 +176,8 @@ std::vector<std::string> warnings_of(const resource_kind& kind,
   if (const auto* x = find_path(document, "spec.filters"))
     finder.look_at_filters(*x, "spec.filters");
   if (kind.read_subscription)
-    finder.look_at_condition(
-      sql_of_typed(annotation_of(document, "eventd.dev/filter")),
+    finder.add_all(
+      typed_filter_warnings(annotation_of(document, "eventd.dev/filter")),
       "metadata.annotations[eventd.dev/filter]");
   if (kind.read_source)
     finder.look_at_source(document);

@@ -222,7 +222,7 @@ void channel_reader::take_read(const read_result& read,
   window_.note_event_bytes(buffer_.event_bytes());
   if (job)
     run_filter(std::move(*job), read);
-  if (filter_.errors() != errors)
+  if (filter_.errors() != errors || filter_.seems_misspelt())
     watch_.on_filter_error(host_.now_ms());
 }
 

@@ -81,6 +81,18 @@ void subscription_filter::add_figures(subscription_status& status) const {
   status.filter_rejected = rejected_;
   status.filter_errors = errors_;
   status.filter_error = last_error_;
+  if (errors_ > 0)
+    return;
+  status.filter_error = paced_.names().problem();
+  // A replay ends, so it is incomplete as a read would be.
+  if (!counts_all_errors_ && !status.filter_error.empty())
+    status.filter_errors = paced_.names().misses;
+}
+
+bool subscription_filter::seems_misspelt() const {
+  const auto& names = paced_.names();
+  return passed_ == 0 && names.misses >= live_misses_min
+         && !names.absent().empty();
 }
 
 void subscription_filter::on_erased(const storage::erased_set& erased,

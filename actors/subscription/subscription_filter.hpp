@@ -45,6 +45,9 @@ public:
 
   uint64_t errors() const { return errors_; }
 
+  /// Whether nothing has matched, and many events have all lacked a name.
+  bool seems_misspelt() const;
+
   /// A replay keeps its errors through failovers, and counts only those that a
   /// read would count.
   void restore_errors(const cursor_history& history) {

@@ -418,6 +418,11 @@ paths:
               description: One of these failures.
               schema:
                 type: string
+            Eventd-Filter-Absent:
+              description: >-
+                A name in the filter that none of the events had, if that is the only failure.
+              schema:
+                type: string
             Eventd-Filter-Warning:
               description: A probable mistake in the filter.
               schema:

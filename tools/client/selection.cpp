@@ -3,7 +3,7 @@
 
 #include "tools/client/selection.hpp"
 
-#include "actors/base/filter/typed_filter.hpp"
+#include "actors/base/filter/shorthand.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
@@ -50,6 +50,12 @@ std::string start_text(const start_place& x) {
   return x.epoch + (reads_as_clock(x.epoch, x.from) ? ":0" : ":") + x.from;
 }
 
+void add_strict_flag(command to, bool& is_strict) {
+  to.add_flag("--strict,!--no-strict", is_strict,
+              "Exit with 6 if the range has lost events, or the filter has "
+              "failed (default); --no-strict accepts that");
+}
+
 result<std::string> parse_ago(const std::string& flag, std::string_view text,
                               int64_t now_ms) {
   auto at = runtime::parse_since(text, now_ms);
@@ -68,12 +74,11 @@ result<std::string> parse_end(std::string_view text) {
 
 result<std::string> filter_sql(const std::string& text,
                                const std::string& flag) {
-  auto pair = actors::key_value::parse(text);
-  if (!pair)
-    return text;
-  if (auto exact = check_exact(pair->key, pair->value, flag); !exact)
-    return failure{exact.error().code, exact.error().detail, flag};
-  return pair->sql();
+  auto sql = actors::sql_of_typed(text);
+  if (sql)
+    return sql;
+  return failure{ec::invalid_config,
+                 sql.error().detail.substr(std::size("filter:")), flag};
 }
 
 result<std::optional<uint64_t>> find_last(uint64_t first, uint64_t end,
@@ -91,18 +96,6 @@ result<std::optional<uint64_t>> find_last(uint64_t first, uint64_t end,
     count -= offsets.size();
   }
   return std::optional<uint64_t>{};
-}
-
-result<void> check_exact(const std::string& key, const std::string& value,
-                         const std::string& sql_flag) {
-  if (value.find('*') == value.npos)
-    return {};
-  actors::key_value pair{key, value};
-  return failure{ec::invalid_config,
-                 "KEY=VALUE has no wildcards: write " + sql_flag + " \""
-                   + pair.pattern_sql() + "\", or \"" + pair.sql()
-                   + "\" for a real star",
-                 "--filter"};
 }
 
 } // namespace eventd::tools

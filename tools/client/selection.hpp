@@ -3,13 +3,14 @@
 
 #pragma once
 
-#include <string>
-#include <string_view>
-
-#include "storage/model/error.hpp"
 #include <functional>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
+
+#include "storage/model/error.hpp"
+#include "tools/client/command_line.hpp"
 
 /// Reads the flags that select events. Pure; any thread.
 namespace eventd::tools {
@@ -27,9 +28,12 @@ result<start_place> parse_start(std::string_view text);
 std::string start_text(const start_place& x);
 
 /// Returns the CloudEvents SQL for --filter, which is SQL or KEY=VALUE.
-/// @errors as `check_exact`
+/// @errors `ec::invalid_config`, with the flag
 result<std::string> filter_sql(const std::string& text,
                                const std::string& flag = "--filter");
+
+/// Adds `--no-strict`, which clears the value, and its opposite.
+void add_strict_flag(command to, bool& is_strict);
 
 /// Reads --since or --until, and returns a time that every server takes.
 /// @errors `ec::invalid_request`, with the flag
@@ -50,11 +54,5 @@ using offsets_between = std::function<result<std::vector<uint64_t>>(
 result<std::optional<uint64_t>> find_last(uint64_t first, uint64_t end,
                                           uint64_t count,
                                           const offsets_between& read);
-
-/// Refuses a VALUE with a star, which KEY=VALUE would compare as it is.
-/// @param sql_flag the flag that takes SQL, for the advice
-/// @errors `ec::invalid_config`
-result<void> check_exact(const std::string& key, const std::string& value,
-                         const std::string& sql_flag);
 
 } // namespace eventd::tools

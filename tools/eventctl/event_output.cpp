@@ -59,9 +59,10 @@ result<void> event_output::print(std::span<const std::string_view> events) {
   return {};
 }
 
-void say_omissions(const runtime::read_account& account) {
+void say_omissions(const runtime::read_account& account,
+                   const std::string& label) {
   for (const auto& omission : account.omissions())
-    std::cerr << "note: " + tools::printable(omission) + '\n';
+    std::cerr << label + ": " + tools::printable(omission) + '\n';
 }
 
 } // namespace eventd::eventctl

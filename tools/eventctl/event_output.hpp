@@ -32,7 +32,8 @@ private:
 };
 
 /// Says on stderr what a read has left out.
-void say_omissions(const runtime::read_account& account);
+void say_omissions(const runtime::read_account& account,
+                   const std::string& label = "note");
 
 /// Prints events as they come, in all partitions, and also after a restart of
 /// the server. Blocking: until a signal or an error.

@@ -38,10 +38,11 @@ struct read_options {
   std::string until;
   std::optional<int64_t> last;
   bool follow = false;
+  bool is_strict = true;
   std::string position_file;
 };
 
-/// Prints the events of reads, and at last what these have left out.
+/// Prints the events of reads, and counts what these have left out.
 class event_printer {
 public:
   explicit event_printer(event_output& output) : output_(output) {}
@@ -68,6 +69,8 @@ public:
       events += std::ssize(page);
     }
   }
+
+  event_output& output() { return output_; }
 
   runtime::read_account account;
 
@@ -127,13 +130,9 @@ result<tools::start_place> print_partitions(tools::event_stream& stream,
 /// Prints the answer that was opened. Returns the position after it.
 result<tools::start_place> print_answer(tools::event_stream& stream,
                                         const tools::stream_position& begun,
-                                        event_output& output) {
-  event_printer printer{output};
+                                        event_printer& printer) {
   printer.account = begun.account;
-  auto events = printer.print(stream, begun);
-  say_omissions(printer.account);
-  if (!events)
-    return events.error();
+  EVENTD_TRY(printer.print(stream, begun));
   return tools::start_place{begun.epoch,
                             stream.client().final_field("Eventd-Next-Offset")};
 }
@@ -188,14 +187,14 @@ result<tools::start_place> print_selection(tools::event_stream& stream,
                                            const tools::channel_name& channel,
                                            tools::event_range range,
                                            const read_options& x,
-                                           event_output& output) {
+                                           event_printer& printer) {
   auto waits = x.follow || range.wait_s.value_or(0) > 0;
   if (x.last && !waits) {
     auto newest = range;
     newest.last = x.last;
     auto begun = stream.open(channel, newest);
     if (begun)
-      return print_answer(stream, *begun, output);
+      return print_answer(stream, *begun, printer);
     // The server is older, or the number or the search is too large for it.
     if (begun.error() != ec::invalid_request && begun.error() != ec::timeout)
       return begun.error();
@@ -213,14 +212,14 @@ result<tools::start_place> print_selection(tools::event_stream& stream,
       range.limit = x.last;
   }
   if (x.follow) {
-    EVENTD_TRY(follow_events(stream, channel, range, output));
+    EVENTD_TRY(follow_events(stream, channel, range, printer.output()));
     return tools::start_place{};
   }
   auto begun = stream.open(channel, range);
   // The position in an only partition is that of the whole channel.
   auto is_whole = begun && begun->moved_to == 1 && !begun->is_sealed;
   if (begun && (begun->moved_to == 0 || is_whole))
-    return print_answer(stream, *begun, output);
+    return print_answer(stream, *begun, printer);
   auto partitions = begun ? begun->moved_to : begun.error().partitions;
   if (!begun && (range.partition || partitions == 0))
     return begun.error();
@@ -229,10 +228,7 @@ result<tools::start_place> print_selection(tools::event_stream& stream,
                    "each partition of " + channel.text()
                      + " has its own position, so --position-file needs "
                        "--partition"};
-  event_printer printer{output};
-  auto position = print_partitions(stream, channel, range, partitions, printer);
-  say_omissions(printer.account);
-  return position;
+  return print_partitions(stream, channel, range, partitions, printer);
 }
 
 /// Does nothing without a path.
@@ -268,8 +264,9 @@ result<tools::event_range> range_of(const read_options& x) {
   auto sql = tools::filter_sql(range.filter);
   if (!sql)
     return sql.error();
-  range.filter = *sql;
-  if (auto warning = runtime::warning_about_filter(*sql); !warning.empty())
+  if (auto warning
+      = runtime::warning_about_filter(std::exchange(range.filter, *sql));
+      !warning.empty())
     std::cerr << "warning: " + tools::printable(warning) + '\n';
   if (auto ordered = tools::check_order(range.from, range.to); !ordered)
     return ordered.error();
@@ -294,9 +291,21 @@ exit_code read(const globals& shared, const read_options& x) {
   // Unlike other commands, it prints JSON on a terminal too.
   event_output output{shared.output.empty() ? output_format::json
                                             : format_of(shared)};
-  auto position = print_selection(stream, *channel, *range, x, output);
+  event_printer printer{output};
+  auto position = print_selection(stream, *channel, *range, x, printer);
+  // A position vouches for a whole history, unless the user names its start.
+  auto wants_remains = range->from == "earliest"
+                       || (range->from.empty() && x.position_file.empty());
+  auto is_incomplete = printer.account.is_incomplete(wants_remains);
+  say_omissions(printer.account, is_incomplete ? "incomplete" : "note");
   if (!position)
     return tools::report(position.error());
+  if (is_incomplete && x.is_strict) {
+    if (!x.position_file.empty())
+      std::cerr << "no position was written; --from earliest accepts a history "
+                   "that has lost its start\n";
+    return exit_code::partial;
+  }
   auto done = write_position(x.position_file, start_text(*position) + '\n');
   return done ? exit_code::ok : tools::report(done.error());
 }
@@ -362,9 +371,10 @@ void add_read(tools::command app, const globals& shared) {
     .excludes("--limit")
     .excludes("--to")
     .excludes("--until");
+  tools::add_strict_flag(command, x->is_strict);
   command
     .add_option("--position-file", &x->position_file,
-                "After a complete read, write its end to this file, as "
+                "After a successful read, write its end to this file, as "
                 "EPOCH:OFFSET for publish --if-unchanged-from, or for --from")
     .not_empty()
     .excludes("--follow");

@@ -3,6 +3,7 @@
 
 #include "tools/eventctl/shorthand.hpp"
 
+#include "actors/base/filter/shorthand.hpp"
 #include "actors/base/object/document.hpp"
 #include "actors/base/object/duration.hpp"
 #include "storage/model/try.hpp"
@@ -76,7 +77,10 @@ result<void> place_filters(boost::json::object& manifest, bool is_trigger) {
     if (!pair)
       return refuse(pair.error().detail);
     const auto& [name, value] = *pair;
-    EVENTD_TRY(tools::check_exact(name, value, "--filter-sql"));
+    if (value.contains('*'))
+      return refuse(actors::key_value{name, value}.sql().error().detail.substr(
+                      std::size("filter:"))
+                    + ", with --filter-sql");
     if (!attributes.emplace(name, value).second)
       return refuse(name + " is set twice");
     if (!is_trigger && value.find('\\') != value.npos)

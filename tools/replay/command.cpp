@@ -7,6 +7,7 @@
 
 #include "runtime/base/net/clock.hpp"
 #include "tools/client/partitions.hpp"
+#include "tools/client/selection.hpp"
 #include "tools/replay/options.hpp"
 #include "tools/replay/progress.hpp"
 #include "tools/replay/runner.hpp"
@@ -29,8 +30,7 @@ constexpr auto examples = R"(Examples:
   replay orders --data-dir ./eventd-data
 
 Exit codes: 0 all was delivered, 1 error, 2 usage, 3 not found, 4 refused,
-5 unreachable, 6 interrupted, some events were not delivered, or with --strict
-some were left out.)";
+5 unreachable, 6 interrupted, or some events were left out or not delivered.)";
 
 /// An unset shell variable must not widen a replay.
 void add_text(tools::command app, const char* name, std::string& value,
@@ -81,9 +81,7 @@ void add_target_flags(tools::command app, raw_options& raw) {
 }
 
 void add_sending_flags(tools::command app, raw_options& raw) {
-  app.add_flag("--strict", raw.is_strict,
-               "Exit with 6 if retention has removed events of the range, or "
-               "the filter has failed on some");
+  tools::add_strict_flag(app, raw.is_strict);
   add_text(app, "--speed", raw.speed,
            "How fast to send: max (default), original, a factor (2x, 0.5x) or "
            "a rate (1000/s)");

@@ -132,9 +132,9 @@ private:
   /// Explains what may surprise in a replay that has reached its end.
   void add_notes(const counters& all) {
     if (all == counters{} && !plan_.what.filter.takes_all()
-        && token_.account.filter_errors == 0)
+        && !token_.account.has_filter_failed())
       say("an event also does not match if it lacks something that the filter "
-          "names, or a cast fails");
+          "names");
     // Without a filter, an engine or damage, only an erase leaves a hole.
     if (end_.holes > 0 && plan_.what.filter.takes_all() && !token_.partition
         && !plan_.is_merged() && source_.losses().empty())
@@ -155,8 +155,9 @@ private:
 
   /// A second run need not repeat the flags of the first.
   bool wants_remains() const {
-    return plan_.what.wants_remains()
-           || token_.bounds.starts_with("--from earliest");
+    const auto& bounds = token_.bounds;
+    return bounds.starts_with("--from earliest")
+           || !(bounds.contains("--from ") || bounds.contains("--since "));
   }
 
   /// Returns whether the replay lacks, or may lack, events of its range.
@@ -164,7 +165,8 @@ private:
     auto is_short = parse_number(plan_.what.to) > parse_number(token_.to)
                     && !plan_.is_merged();
     if (is_short)
-      say("note: the channel ends at offset " + token_.to + ", before --to");
+      say("incomplete: the channel ends at offset " + token_.to
+          + ", before --to");
     auto is_unknown = !source_.is_exact();
     if (is_unknown)
       say(server_cannot_tell);
@@ -173,8 +175,9 @@ private:
       say("note: these are only the events from before the channel's move; "
           "the later ones are in "
           + engine + ", so read them with --server");
+    auto may_lack = !wants_remains() || !plan_.what.filter.takes_all();
     return say_omissions(token_.account, wants_remains()) || is_short
-           || is_unknown || !engine.empty();
+           || (is_unknown && may_lack) || !engine.empty();
   }
 
   exit_code report_stop(const failure& why) const {

@@ -104,6 +104,7 @@ private:
   }
 
   void tell_progress(std::string& page, log_offset next) {
+    account_.names = names_;
     page += runtime::search_progress{next.value, std::exchange(account_, {})}
               .json()
             + '\n';
@@ -118,7 +119,7 @@ private:
       return append(batch);
     for (size_t i = 0; i < batch.size(); ++i) {
       auto at = batch.first_offset + i;
-      auto verdict = filter_.evaluate(batch[i]);
+      auto verdict = filter_.evaluate(batch[i], &names_);
       if (verdict == actors::filter_verdict::error)
         account_.count_error(paced_, batch[i], at);
       if (verdict != actors::filter_verdict::match)
@@ -150,6 +151,7 @@ private:
   actors::event_filter filter_;
   actors::paced_filter paced_{filter_};
   runtime::read_account account_; ///< Since the last progress line.
+  actors::name_census names_;
   log_offset first_;
   log_offset next_;
   log_offset end_;

@@ -84,8 +84,6 @@ result<void> check_flags(const raw_options& x) {
      "give exactly one of --through, --sink, --into and --output"},
     {given(x.from, x.since) > 1, "give --from or --since, but not both"},
     {given(x.to, x.until) > 1, "give --to or --until, but not both"},
-    {x.is_strict && given(x.detaches, x.lists, x.cancel),
-     "--strict is about the end of a replay: give it with --follow instead"},
   }));
   return given(x.through) ? check_through_flags(x) : check_local_flags(x);
 }
@@ -120,7 +118,7 @@ result<void> read_filter(const raw_options& raw, options& out) {
   if (!filter)
     return misuse("--" + filter.error().detail);
   out.filter = *filter;
-  out.filter_warning = runtime::warning_about_filter(sql);
+  out.filter_warning = runtime::warning_about_filter(raw.filter);
   return {};
 }
 

@@ -39,7 +39,7 @@ struct raw_options {
   std::string max_wait = {};
   std::string resume = {};
   bool is_dry_run = false;
-  bool is_strict = false;
+  bool is_strict = true;
   bool detaches = false;
   bool lists = false;
   std::string follow = {};
@@ -68,10 +68,8 @@ struct options {
   retry_options retry = {};
   std::string filter_warning = {};
 
-  /// Whether the user has asked for the earliest event that is left.
-  bool wants_remains() const {
-    return !typed.from.empty() && from == "earliest";
-  }
+  /// Whether the user has asked for whatever the channel still has.
+  bool wants_remains() const { return from == "earliest"; }
 };
 
 /// Checks what was typed. It reads files, but opens no connection.

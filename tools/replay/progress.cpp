@@ -62,9 +62,7 @@ void say(const std::string& line) {
 }
 
 bool say_omissions(const runtime::read_account& account, bool wants_remains) {
-  auto is_incomplete = account.filter_errors > 0
-                       || !account.memory_since.empty()
-                       || (account.removed > 0 && !wants_remains);
+  auto is_incomplete = account.is_incomplete(wants_remains);
   for (const auto& omission : account.omissions())
     say((is_incomplete ? "incomplete: " : "note: ") + omission);
   return is_incomplete;

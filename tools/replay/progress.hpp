@@ -63,7 +63,7 @@ inline constexpr auto server_cannot_tell
     "copies may differ in white space";
 
 /// Prints what a selection has left out, as the last lines of a replay.
-/// @param wants_remains the user has asked for the earliest event that is left
+/// @param wants_remains the user has asked for whatever the channel still has
 /// @returns whether it lacks something that the user has asked for
 bool say_omissions(const runtime::read_account& account, bool wants_remains);
 

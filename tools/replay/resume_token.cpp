@@ -223,6 +223,8 @@ std::string to_json(const resume_token& x) {
     out["filter_errors"] = x.account.filter_errors;
     out["filter_error"] = x.account.filter_error;
     out["memory_since"] = x.account.memory_since;
+    const auto& seen = x.account.names.seen;
+    out["seen_names"] = json::array(seen.begin(), seen.end());
   }
   if (x.partition)
     out["partition"] = *x.partition;
@@ -288,6 +290,10 @@ result<resume_token> token_from_json(std::string_view text) {
   if (in.find("removed"))
     x.account = {in.number_at("removed"), in.number_at("filter_errors"),
                  in.string_at("filter_error"), in.string_at("memory_since")};
+  if (const auto* seen = in.find("seen_names"); seen && seen->is_array())
+    for (const auto& name : seen->get_array())
+      if (name.is_string())
+        x.account.names.seen.emplace(name.get_string());
   if (version == 2 || version == 4 || in.find("partition"))
     read_partitions(in, /*is_merged=*/version == 4, x);
   if (version == 3 || (version == 4 && in.find("missing")))

@@ -254,8 +254,10 @@ private:
     if (!typed_.detaches)
       return follow(name, std::move(*replay));
     say_how_to_return(name);
-    say_omissions(at_start_, options_.wants_remains());
-    return exit_code::ok;
+    return say_omissions(at_start_, options_.wants_remains())
+               && typed_.is_strict
+             ? exit_code::partial
+             : exit_code::ok;
   }
 
   result<exit_code> follow(const std::string& name, json_object replay) {

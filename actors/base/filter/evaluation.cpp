@@ -40,10 +40,9 @@ value value_of_json(evaluation& run, simdjson::dom::element x) {
     return written_number(run, x.get_uint64().value_unsafe());
   case json_type::DOUBLE:
     return written_number(run, x.get_double().value_unsafe());
-  case json_type::NULL_VALUE:
-    return run.fail(error_kind::missing_attribute);
   default:
-    return run.fail(error_kind::cast);
+    run.fail(error_kind::cast);
+    return {type::string, 0, x.is_array() ? "array" : "object"}; // For TYPEOF.
   }
 }
 
@@ -61,7 +60,22 @@ bool descend(evaluation& run, simdjson::dom::element& at,
          && !elements.at(index).get(at);
 }
 
+std::optional<simdjson::dom::element>
+element_at(evaluation& run, const simdjson::dom::document& json,
+           const data_path& path) {
+  auto at = json.root();
+  for (const auto& step : path)
+    if (!descend(run, at, step))
+      return {};
+  return at;
+}
+
 } // namespace
+
+bool is_added_by_reads(std::string_view name) {
+  return name == "eventdoffset" || name == "eventdtime"
+         || name == "eventdpartition";
+}
 
 value number_value(double x, std::string_view text) {
   bool fits = x >= INT32_MIN && x <= INT32_MAX && x == std::trunc(x);
@@ -154,7 +168,8 @@ value evaluation::read(const node& x) {
   spend((event_.record().size() - event_.data().size()) / 8);
   auto found = find_attribute(event_, x.text);
   if (!found)
-    return fail(error_kind::missing_attribute);
+    return miss(is_added_by_reads(x.text) ? error_kind::not_stored
+                                          : error_kind::missing_attribute);
   value made{type::string, 0, found->value};
   if (found->type == attribute_type::integer)
     made = cast(made, type::integer);
@@ -167,7 +182,7 @@ value evaluation::read(const node& x) {
 value evaluation::read_data(const data_path& path) {
   auto data = event_.data();
   if (data.empty())
-    return fail(error_kind::missing_attribute);
+    return miss(error_kind::null);
   if (path.empty())
     return spend(data.size() / 8) && is_utf8(data)
              ? value{type::string, 0, data}
@@ -179,12 +194,20 @@ value evaluation::read_data(const data_path& path) {
     json_ = parse_event_data(event_);
   }
   if (!*json_)
-    return fail(error_kind::missing_attribute);
-  auto at = (*json_)->root();
-  for (const auto& step : path)
-    if (!descend(*this, at, step))
-      return fail(error_kind::missing_attribute);
-  return value_of_json(*this, at);
+    return fail(error_kind::not_json);
+  auto found = element_at(*this, **json_, path);
+  return found && !found->is_null() ? value_of_json(*this, *found)
+                                    : miss(error_kind::null);
+}
+
+std::optional<bool> evaluation::has(const node& x) {
+  if (x.what == node::kind::attribute)
+    return find_attribute(event_, x.text).has_value();
+  if (event_.data().empty())
+    return false;
+  if (!json_ || !*json_)
+    return {};
+  return element_at(*this, **json_, x.path).has_value();
 }
 
 } // namespace eventd::actors::cesql

@@ -24,7 +24,10 @@ inline constexpr size_t made_text_bytes_max = size_t{1} << 20;
 std::optional<attribute_view> find_attribute(const event_view& event,
                                              std::string_view name);
 
-/// The specification's errors that depend on the event.
+/// Whether a reader sees this attribute, although no stored event has it.
+bool is_added_by_reads(std::string_view name);
+
+/// The specification's errors that depend on the event, and then our own.
 enum class error_kind : uint8_t {
   none,
   math,
@@ -32,6 +35,9 @@ enum class error_kind : uint8_t {
   missing_attribute,
   function_evaluation,
   generic, ///< The evaluation exceeded one of the limits above.
+  null,    ///< The data lacks a field. As NULL in SQL, it is only unknown.
+  not_json,
+  not_stored, ///< See `is_added_by_reads`.
 };
 
 /// Returns an integer if the number is whole and fits 32 bits, or else a
@@ -42,7 +48,8 @@ value number_value(double x, std::string_view text = {});
 std::optional<value> read_number(std::string_view text);
 
 /// Evaluates nodes for one event, in the specification's "fail fast mode": it
-/// keeps the first error, and values mean nothing after that.
+/// keeps the first error, and values mean nothing after that. Only AND, OR and
+/// IN go on after a `null`.
 ///
 /// It uses buffers of its thread. So a thread can have only one evaluation at a
 /// time, and texts are valid only while it lives.
@@ -86,18 +93,31 @@ public:
   }
 
   value fail(error_kind why) {
-    if (error == error_kind::none)
+    if (error == error_kind::none || why == error_kind::generic)
       error = why;
     return {};
   }
+
+  /// Whether the event has this attribute or field, which may be `null`.
+  /// Returns nothing if the evaluation has not parsed its data.
+  std::optional<bool> has(const node& x);
 
   error_kind error = error_kind::none;
   size_t steps_left;
   bool charges_parsing = false;    ///< Whether parsing the data takes steps.
   const node* last_read = nullptr; ///< The last attribute or data that it read.
+  const node* last_missing = nullptr; ///< The last that the event lacked.
+  bool has_typed_null = false;        ///< TYPEOF has returned 'null'.
+  /// An attribute that an OR has missed. By the specification, the result is
+  /// then an error. The evaluation goes on to learn if that loses a match.
+  const node* missed_in_or = nullptr;
 
 private:
   value convert(const value& x, type to);
+  value miss(error_kind why) {
+    last_missing = last_read;
+    return fail(why);
+  }
   value read(const node& x);
   value read_data(const data_path& path);
 

@@ -90,6 +90,7 @@ struct expression {
   node root;
   std::string text; ///< As `print` writes it.
   std::vector<required_attribute> required;
+  std::vector<node> names; ///< The attributes and fields for a `name_census`.
 };
 
 /// @errors `ec::invalid_request` with the position, in characters from 1. These

@@ -4,6 +4,7 @@
 #include "actors/base/filter/filter.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <span>
 
@@ -77,9 +78,19 @@ requirements required_by(const cesql::node& x) {
 }
 
 filter_verdict verdict_after(const cesql::evaluation& run, bool is_match) {
-  if (run.error != cesql::error_kind::none)
+  using enum cesql::error_kind;
+  if (run.error == missing_attribute || run.error == null)
+    return filter_verdict::unknown;
+  if (run.error != none)
     return filter_verdict::error;
+  if (run.missed_in_or)
+    return is_match ? filter_verdict::error : filter_verdict::unknown;
   return is_match ? filter_verdict::match : filter_verdict::no_match;
+}
+
+std::string lack_of(const cesql::node& x) {
+  return "the event has no " + x.spelling
+         + "; check that name, or put TRY() around its comparison";
 }
 
 /// Says what went wrong, and how to write the filter instead.
@@ -87,7 +98,7 @@ std::string problem_after(const cesql::evaluation& run) {
   auto name = run.last_read ? cesql::print(*run.last_read) : "it";
   switch (run.error) {
   case cesql::error_kind::none:
-    return "";
+    return run.missed_in_or ? lack_of(*run.missed_in_or) : "";
   case cesql::error_kind::math:
     return "a calculation divides by zero, or its result is too large";
   case cesql::error_kind::cast:
@@ -96,10 +107,14 @@ std::string problem_after(const cesql::evaluation& run) {
            + " with a quoted string or with a decimal such as 100.0, or put "
              "TRY() around the condition";
   case cesql::error_kind::missing_attribute:
-    return "the event has no " + name
-           + "; check that name. TRY() around its comparison leaves such "
-             "events out, and (NOT EXISTS "
-           + name + " OR ...) takes them";
+  case cesql::error_kind::null:
+    return lack_of(*run.last_missing);
+  case cesql::error_kind::not_json:
+    return "its data is not JSON, so it has no " + name
+           + "; test the type first, or put TRY() around the comparison";
+  case cesql::error_kind::not_stored:
+    return name
+           + " is not stored with an event; choose a range with from and to";
   case cesql::error_kind::function_evaluation:
     return "a function got an argument that is out of range";
   case cesql::error_kind::generic:
@@ -111,6 +126,30 @@ std::string problem_after(const cesql::evaluation& run) {
 bool mentions_data(const cesql::node& x) {
   return x.what == cesql::node::kind::data
          || std::ranges::any_of(x.operands, mentions_data);
+}
+
+/// Each costs a search of every event, until one has it.
+constexpr size_t counted_names_max = 16;
+
+/// Whether a name might be a mistake. Those of the specification are not.
+bool may_be_misspelt(const cesql::node& x) {
+  constexpr auto standard = std::to_array<std::string_view>(
+    {"id", "source", "type", "specversion", "subject", "time", "dataschema",
+     "datacontenttype", "datamediatype", "schemaurl"});
+  return x.what == cesql::node::kind::attribute
+           ? !std::ranges::contains(standard, x.text)
+           : !x.path.empty();
+}
+
+/// With TRY and EXISTS, the user says that a name may be missing.
+void collect_names(const cesql::node& x, std::vector<cesql::node>& names) {
+  if (x.applies("TRY") || x.applies("EXISTS"))
+    return;
+  if (may_be_misspelt(x) && names.size() < counted_names_max
+      && !std::ranges::contains(names, x))
+    names.push_back(x);
+  for (const auto& operand : x.operands)
+    collect_names(operand, names);
 }
 
 } // namespace
@@ -140,8 +179,15 @@ result<event_filter> event_filter::parse(std::string_view text) {
                                    attribute.values.end());
     attribute.values.assign(distinct.begin(), distinct.end());
   }
-  made.compiled_ = std::make_shared<const cesql::expression>(cesql::expression{
-    std::move(*root), std::move(printed), std::move(required)});
+  std::vector<cesql::node> names;
+  collect_names(*root, names);
+  // It may be tested beside a comparison, as in: EXISTS a AND a = 1.
+  std::erase_if(names, [&](const cesql::node& name) {
+    return printed.contains("EXISTS " + name.spelling + ' ');
+  });
+  made.compiled_ = std::make_shared<const cesql::expression>(
+    cesql::expression{std::move(*root), std::move(printed), std::move(required),
+                      std::move(names)});
   return made;
 }
 
@@ -152,14 +198,44 @@ result<event_filter> event_filter::both(const event_filter& a,
   return parse('(' + a.compiled_->text + ") AND (" + b.compiled_->text + ')');
 }
 
-filter_verdict event_filter::evaluate(const event_view& event) const {
+filter_verdict event_filter::conclude(cesql::evaluation& run, bool is_match,
+                                      const event_view& event,
+                                      name_census* names) const {
+  auto verdict = verdict_after(run, is_match);
+  if (!names || takes_all() || names->seen.size() == compiled_->names.size()
+      || verdict == filter_verdict::error)
+    return verdict;
+  // The lookup index would have skipped an event that is ruled out.
+  auto counts = (verdict == filter_verdict::unknown
+                 || (verdict == filter_verdict::no_match && run.has_typed_null))
+                && !rules_out(event);
+  auto has_missed = false;
+  run.steps_left = SIZE_MAX;
+  for (const auto& name : compiled_->names) {
+    if (names->seen.contains(name.spelling))
+      continue;
+    auto is_there = run.has(name);
+    if (is_there == true) {
+      names->seen.insert(name.spelling);
+    } else if (is_there && counts) {
+      names->missed.insert(name.spelling);
+      has_missed = true;
+    }
+  }
+  names->misses += has_missed ? 1 : 0;
+  return verdict;
+}
+
+filter_verdict event_filter::evaluate(const event_view& event,
+                                      name_census* names) const {
   cesql::evaluation run{event};
   bool is_match = takes_all() || run.boolean(compiled_->root);
-  return verdict_after(run, is_match);
+  return conclude(run, is_match, event, names);
 }
 
 std::optional<filter_verdict>
-event_filter::evaluate_within(const event_view& event, size_t& steps) const {
+event_filter::evaluate_within(const event_view& event, size_t& steps,
+                              name_census* names) const {
   // An operator takes time even if it reads no text.
   steps -= std::min(steps, compiled_->text.size() / 4);
   cesql::evaluation run{event};
@@ -169,15 +245,22 @@ event_filter::evaluate_within(const event_view& event, size_t& steps) const {
   steps -= given - run.steps_left;
   if (run.steps_left == 0)
     return {};
-  return verdict_after(run, is_match);
+  return conclude(run, is_match, event, names);
+}
+
+std::string event_filter::problem_with(const event_view& event) const {
+  cesql::evaluation run{event};
+  if (!takes_all())
+    run.boolean(compiled_->root);
+  return problem_after(run);
 }
 
 std::pair<filter_verdict, std::string>
-event_filter::explain(const event_view& event) const {
+event_filter::explain(const event_view& event, name_census* names) const {
   cesql::evaluation run{event};
-  auto verdict
-    = verdict_after(run, takes_all() || run.boolean(compiled_->root));
-  return {verdict, problem_after(run)};
+  bool is_match = takes_all() || run.boolean(compiled_->root);
+  auto verdict = conclude(run, is_match, event, names);
+  return {verdict, verdict == filter_verdict::error ? problem_after(run) : ""};
 }
 
 std::string_view event_filter::text() const {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/base/filter/name_census.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 
@@ -18,14 +19,20 @@ namespace eventd::actors {
 
 namespace cesql {
 struct expression;
+class evaluation;
 } // namespace cesql
 
 /// The longest text of a filter, both as it is given and as it is printed. A
 /// list of a hundred types fits. A longer filter is refused.
 inline constexpr size_t filter_bytes_max = 4'096;
 
-/// The result of a filter for one event. An error is not a match.
-enum class filter_verdict : uint8_t { no_match, match, error };
+/// The result of a filter for one event.
+enum class filter_verdict : uint8_t {
+  no_match,
+  match,
+  unknown, ///< No match, because the event lacks an attribute or a field.
+  error,   ///< No match, but the user may well have meant this event.
+};
 
 /// An attribute that must have one of these values.
 struct required_attribute {
@@ -50,20 +57,22 @@ public:
 
   bool takes_all() const { return !compiled_; }
 
-  filter_verdict evaluate(const event_view& event) const;
+  /// @param names if given, learns which of the filter's names the event has
+  filter_verdict evaluate(const event_view& event,
+                          name_census* names = nullptr) const;
 
   /// The same, but it takes its work from `steps`, and returns nothing if they
   /// do not suffice. @pre `!takes_all()`
-  std::optional<filter_verdict> evaluate_within(const event_view& event,
-                                                size_t& steps) const;
+  std::optional<filter_verdict>
+  evaluate_within(const event_view& event, size_t& steps,
+                  name_census* names = nullptr) const;
 
-  /// Returns why the verdict for this event is an error, or else "".
-  std::string problem_with(const event_view& event) const {
-    return explain(event).second;
-  }
+  /// Returns why the verdict for this event is an error or unknown, or else "".
+  std::string problem_with(const event_view& event) const;
 
-  /// Returns the verdict and the problem from one evaluation.
-  std::pair<filter_verdict, std::string> explain(const event_view& event) const;
+  /// Returns the verdict, and the problem if that is an error.
+  std::pair<filter_verdict, std::string>
+  explain(const event_view& event, name_census* names = nullptr) const;
 
   bool matches(const event_view& event) const {
     return takes_all() || evaluate(event) == filter_verdict::match;
@@ -87,6 +96,9 @@ public:
   bool operator==(const event_filter& x) const { return text() == x.text(); }
 
 private:
+  filter_verdict conclude(cesql::evaluation& run, bool is_match,
+                          const event_view& event, name_census* names) const;
+
   std::shared_ptr<const cesql::expression> compiled_;
 };
 

@@ -43,13 +43,25 @@ value opposite(evaluation& run, const node& x) {
   return truth(Apply(run, x).number == 0);
 }
 
-/// OR stops at the first true operand, and AND at the first false one.
+/// OR stops at the first true operand, and AND at the first false one. Without
+/// one, an unknown operand makes the result unknown.
 template <bool Decisive>
 value stop_at(evaluation& run, const node& x) {
-  for (const auto& operand : x.operands)
-    if (run.boolean(operand) == Decisive)
-      return truth(Decisive);
-  return truth(!Decisive);
+  auto unknown = error_kind::none;
+  for (const auto& operand : x.operands) {
+    auto is_decisive = run.boolean(operand) == Decisive;
+    if (run.error == error_kind::none) {
+      if (is_decisive)
+        return truth(Decisive);
+      continue;
+    }
+    if (Decisive && run.error == error_kind::missing_attribute)
+      run.missed_in_or = run.missed_in_or ? run.missed_in_or : run.last_read;
+    else if (run.error != error_kind::null)
+      return {};
+    unknown = std::exchange(run.error, error_kind::none);
+  }
+  return unknown == error_kind::none ? truth(!Decisive) : run.fail(unknown);
 }
 
 value either(evaluation& run, const node& x) {
@@ -64,15 +76,41 @@ error_kind take_error(evaluation& run) {
   return std::exchange(run.error, error_kind::none);
 }
 
+/// Clears the error if it is only that a field of the data is missing.
+bool take_null(evaluation& run) {
+  return run.error == error_kind::null && take_error(run) == error_kind::null;
+}
+
+/// Only a value that exists can fail to be cast.
 value exists(evaluation& run, const node& x) {
   run.of(x.operands[0]);
-  return truth(take_error(run) != error_kind::missing_attribute);
+  auto error = take_error(run);
+  return truth(error == error_kind::none || error == error_kind::cast);
 }
 
 value attempt(evaluation& run, const node& x) {
+  const auto* missed_before = std::exchange(run.missed_in_or, nullptr);
   auto made = run.of(x.operands[0]);
-  return truth(take_error(run) == error_kind::none && made.is == type::boolean
-               && made.number != 0);
+  auto has_missed = std::exchange(run.missed_in_or, missed_before) != nullptr;
+  return truth(take_error(run) == error_kind::none && !has_missed
+               && made.is == type::boolean && made.number != 0);
+}
+
+/// Returns the name that JSON has for the type.
+value type_name(evaluation& run, const node& x) {
+  const auto& operand = x.operands[0];
+  auto found = run.of(operand);
+  if (take_null(run)) {
+    run.has_typed_null = true;
+    return string_value("null");
+  }
+  if (run.error == error_kind::cast && !operand.path.empty()) {
+    take_error(run);
+    return found; // "object" or "array"
+  }
+  return string_value(found.is == type::string    ? "string"
+                      : found.is == type::boolean ? "boolean"
+                                                  : "number");
 }
 
 // -- comparisons --------------------------------------------------------------
@@ -147,10 +185,17 @@ value equals(evaluation& run, const node& x) {
 value among(evaluation& run, const node& x) {
   auto list = std::span{x.operands}.subspan(1);
   auto left = left_of(run, x.operands[0], list);
-  for (const auto& element : list)
-    if (is_same(run, run.of(element), left))
+  if (run.error != error_kind::none)
+    return {};
+  auto has_null = false;
+  for (const auto& element : list) {
+    auto candidate = run.of(element);
+    if (take_null(run))
+      has_null = true;
+    else if (is_same(run, candidate, left))
       return truth(true);
-  return truth(false);
+  }
+  return has_null ? run.fail(error_kind::null) : truth(false);
 }
 
 template <class Compare>
@@ -288,6 +333,7 @@ constexpr auto operations = std::to_array<operation>({
   {"INT", syntax::call, type::integer, cast_to<type::integer>},
   {"BOOL", syntax::call, type::boolean, cast_to<type::boolean>},
   {"STRING", syntax::call, type::string, cast_to<type::string>},
+  {"TYPEOF", syntax::call, type::string, type_name},
   {"TRY", syntax::call, type::boolean, attempt},
 });
 

@@ -37,7 +37,7 @@ filter_findings filter_job::run() const {
       auto at = batch.first_offset + i;
       if (at < from)
         continue;
-      auto [verdict, why] = filter.explain(batch[i]);
+      auto [verdict, why] = filter.explain(batch[i], &made.names);
       made.verdicts.emplace_back(at, verdict);
       if (verdict == filter_verdict::error)
         made.problem = filter_problem_at(at, why);

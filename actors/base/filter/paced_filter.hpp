@@ -28,6 +28,7 @@ inline constexpr int64_t filter_retry_ms = 250;
 struct filter_findings {
   std::vector<std::pair<log_offset, filter_verdict>> verdicts; ///< By offset.
   std::string problem; ///< Of the last error, with its offset.
+  name_census names;
 };
 
 /// Evaluates a filter for the events from `from` on. Any thread may run it.
@@ -62,7 +63,7 @@ public:
       return filter_verdict::match;
     if (auto known = found_.verdicts.empty() ? std::nullopt : found_at(at))
       return known;
-    return filter_.evaluate_within(event, steps_);
+    return filter_.evaluate_within(event, steps_, &names_);
   }
 
   /// Returns "offset N: why" for this error, or for the last one of its job.
@@ -78,7 +79,13 @@ public:
   }
 
   /// Replaces the findings of the job before.
-  void learn(filter_findings found) { found_ = std::move(found); }
+  void learn(filter_findings found) {
+    names_.add(found.names);
+    found_ = std::move(found);
+  }
+
+  /// Covers all events that it or its jobs have evaluated.
+  const name_census& names() const { return names_; }
 
   /// Call it when offsets may have come to mean other events.
   void forget() { found_ = {}; }
@@ -89,6 +96,7 @@ private:
   event_filter filter_;
   std::shared_ptr<void> cache_use_;
   filter_findings found_;
+  name_census names_;
   size_t steps_ = filter_turn_steps;
 };
 

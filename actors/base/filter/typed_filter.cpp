@@ -6,8 +6,10 @@
 #include <algorithm>
 
 #include "actors/base/filter/evaluation.hpp"
+#include "actors/base/filter/shorthand.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -15,27 +17,6 @@ namespace eventd::actors {
 namespace {
 
 constexpr size_t filter_warnings_max = 4;
-
-bool is_text_attribute(std::string_view name) {
-  return name == "id" || name == "source" || name == "type"
-         || name == "subject";
-}
-
-/// Whether KEY=WORD makes sense as SQL: it compares with another known part of
-/// the event, or with a number or truth value where that can be.
-bool is_sql_comparison(std::string_view key, std::string_view word) {
-  if (key == "type" || key == "source")
-    return false;
-  if (word.starts_with("data.") || is_text_attribute(word))
-    return true;
-  if (is_text_attribute(key))
-    return false;
-  if (ascii::iequals(word, "true") || ascii::iequals(word, "false"))
-    return true;
-  word.remove_prefix(word.starts_with('-') ? 1 : 0);
-  auto whole = take_word(word, '.');
-  return parse_number(whole) && (word.empty() || parse_number(word));
-}
 
 std::string without_outer_spaces(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
@@ -47,15 +28,46 @@ std::string advice_on_quotes(std::string_view typed) {
   auto key = without_outer_spaces(take_word(typed, '='));
   if (typed.starts_with('='))
     return "; a comparison has only one =";
-  key_value meant{key, without_outer_spaces(typed)};
-  auto sql = meant.value.find('*') == std::string::npos ? meant.sql()
-                                                        : meant.pattern_sql();
-  auto lower = ascii::lower(meant.value);
-  if (meant.value.empty() || lower.find_first_of("='\"()<>") != lower.npos
-      || lower.find(" and") != lower.npos || lower.find(" or") != lower.npos
-      || !cesql::parse(sql))
+  auto value = without_outer_spaces(typed);
+  auto lower = ascii::lower(value);
+  auto sql = key + (value.contains('*') ? " LIKE '" : " = '") + value + '\'';
+  std::ranges::replace(sql, '*', '%');
+  if (value.empty() || lower.find_first_of("='\"()<>") != lower.npos
+      || lower.contains(" and") || lower.contains(" or") || !cesql::parse(sql))
     return {};
   return "; a string needs quotes: " + sql;
+}
+
+/// Returns the first node in the expression for which the test holds, or null.
+const cesql::node* find_node(const cesql::node& x,
+                             bool (*test)(const cesql::node&)) {
+  if (test(x))
+    return &x;
+  for (const auto& operand : x.operands)
+    if (const auto* found = find_node(operand, test))
+      return found;
+  return nullptr;
+}
+
+bool has_leading_zero(const cesql::node& x) {
+  auto digits
+    = std::string_view{x.spelling}.substr(x.spelling.starts_with('-') ? 1 : 0);
+  return x.what == cesql::node::kind::literal && digits.size() > 1
+         && digits[0] == '0' && digits[1] != '.';
+}
+
+/// SQL would read 0042 as 42, and so take the customers 042 and 42 too.
+bool equates_with_code(const cesql::node& x) {
+  auto is_equation = x.applies("=") || x.applies("!=") || x.applies("<>")
+                     || x.applies("IN") || x.applies("NOT IN");
+  return is_equation
+         && std::ranges::any_of(x.operands, &cesql::node::reads_event)
+         && find_node(x, has_leading_zero);
+}
+
+bool is_unstored_name(const cesql::node& x) {
+  return x.what == cesql::node::kind::attribute
+         && cesql::is_added_by_reads(x.text);
 }
 
 class mistake_finder {
@@ -64,9 +76,7 @@ public:
 
   /// @param is_tried within TRY, where an attribute may well be missing
   void look_at(const cesql::node& x, bool is_tried = false) {
-    if (x.what == cesql::node::kind::attribute
-        && (x.text == "eventdoffset" || x.text == "eventdtime"
-            || x.text == "eventdpartition"))
+    if (is_unstored_name(x))
       add("names " + x.text
           + ", which is not stored with an event; choose a "
             "range with from, to and partition instead");
@@ -98,7 +108,10 @@ private:
       add("applies NOT to " + cesql::print(meant.operands[0])
           + " alone; write NOT (" + cesql::print(meant) + ')');
     } else if (x.applies("=") || x.applies("!=") || x.applies("<>")) {
-      if (!is_tried && lacks_quotes(left, right))
+      if (right.what == cesql::node::kind::attribute && right.text == "null")
+        add("compares " + cesql::print(left)
+            + " with NULL; write EXISTS or NOT EXISTS before it");
+      else if (!is_tried && lacks_quotes(left, right))
         add("compares " + left.spelling
             + " with an attribute or a number; a string needs quotes: "
             + left.spelling + ' ' + std::string{x.op->name} + " '"
@@ -118,7 +131,10 @@ private:
     auto is_text = left.what == cesql::node::kind::attribute
                    && is_text_attribute(left.text);
     if (right.op)
-      return is_text && (right.applies("-") || right.applies("/"));
+      return (right.applies("-") || right.applies("/"))
+             && (is_text
+                 || (left.what == cesql::node::kind::data
+                     && right.operands[0].what == cesql::node::kind::literal));
     if (right.what != cesql::node::kind::attribute
         || is_text_attribute(right.text))
       return false;
@@ -148,59 +164,44 @@ private:
 
 } // namespace
 
-std::optional<key_value> key_value::parse(std::string_view typed) {
-  auto value = typed;
-  auto key = take_word(value, '=');
-  if (key.empty() || value.empty() || value.find('=') != value.npos
-      || typed.find_first_of(" \t\n'\"\\()<>!") != typed.npos
-      || is_sql_comparison(key, value))
-    return {};
-  return key_value{std::string{key}, std::string{value}};
-}
-
-std::string key_value::pattern_sql() const {
-  std::string pattern;
-  for (auto c : value) {
-    if (c == '_' || c == '%')
-      pattern += '\\';
-    pattern += c == '*' ? '%' : c;
-  }
-  return key + " LIKE '" + pattern + '\'';
-}
-
-std::string sql_of_typed(std::string_view typed) {
-  // The clients write this when they get both a subject and a filter.
-  constexpr std::string_view joint = " AND (";
-  if (auto at = typed.rfind(joint); at != typed.npos && typed.ends_with(')')) {
-    auto head = typed.substr(0, at + joint.size());
-    auto last = typed.substr(head.size(), typed.size() - head.size() - 1);
-    if (key_value::parse(last))
-      return std::string{head} + sql_of_typed(last) + ')';
-  }
-  auto pair
-    = typed.size() <= filter_bytes_max ? key_value::parse(typed) : std::nullopt;
-  if (!pair || pair->value.find('*') != std::string::npos
-      || !cesql::parse(pair->sql()))
-    return std::string{typed};
-  // Nobody means a subtraction by subject=order-7, and OR would cost the index.
-  const auto& value = pair->value;
-  auto is_text = is_text_attribute(pair->key);
-  auto is_name = value.starts_with("data.")
-                 || (value.find_first_of("+-/%") == value.npos
-                     && (value[0] < '0' || value[0] > '9'));
-  if ((is_text && !is_name) || !cesql::parse(typed))
-    return pair->sql();
-  return "TRY(" + std::string{typed} + ") OR "
-         + (is_text ? "TRY(" + pair->sql() + ')' : pair->sql());
-}
-
 result<event_filter> parse_typed_filter(std::string_view typed) {
-  auto filter = event_filter::parse(sql_of_typed(typed));
-  if (filter || typed.size() > filter_bytes_max)
+  auto sql = EVENTD_TRY(sql_of_typed(typed));
+  auto filter = event_filter::parse(sql);
+  if (!filter) {
+    auto why = filter.error();
+    why.detail
+      += typed.size() > filter_bytes_max ? "" : advice_on_quotes(typed);
+    return why;
+  }
+  if (!sql.contains('0')) // That saves most filters a second parse.
     return filter;
-  auto why = filter.error();
-  why.detail += advice_on_quotes(typed);
-  return why;
+  auto root = EVENTD_TRY(cesql::parse(sql));
+  const auto* unclear = find_node(root, equates_with_code);
+  if (!unclear)
+    return filter;
+  return failure{ec::invalid_request,
+                 "filter: " + find_node(*unclear, has_leading_zero)->spelling
+                   + " begins with 0, so it is not a number; put the value in "
+                     "quotes to compare it as a string",
+                 "filter"};
+}
+
+std::string unstored_name_in(const event_filter& filter) {
+  if (!filter.text().contains("eventd"))
+    return {};
+  auto root = cesql::parse(filter.text()).value();
+  const auto* found = find_node(root, is_unstored_name);
+  return found ? found->text : "";
+}
+
+std::vector<std::string> typed_filter_warnings(std::string_view typed) {
+  auto sql = sql_of_typed(typed);
+  auto found = sql ? filter_warnings(*sql) : std::vector<std::string>{};
+  if (auto pair = key_value::parse(typed);
+      pair && pair->value.starts_with("data.") && pair->key != "type")
+    found.push_back("compares " + pair->key + " with the string '" + pair->value
+                    + "'; to compare it with that field, put spaces around =");
+  return found;
 }
 
 std::vector<std::string> filter_warnings(std::string_view sql) {

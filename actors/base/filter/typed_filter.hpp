@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,27 +12,16 @@
 /// Filters as people type them: CloudEvents SQL, or KEY=VALUE. Pure.
 namespace eventd::actors {
 
-/// The short form of a comparison with a text.
-struct key_value {
-  /// Returns nothing if the text is SQL.
-  static std::optional<key_value> parse(std::string_view typed);
-
-  std::string sql() const { return key + " = '" + value + '\''; }
-
-  /// Returns the SQL in which each star of the value is a wildcard.
-  std::string pattern_sql() const;
-
-  std::string key;
-  std::string value;
-};
-
-/// Returns the SQL for a filter in a request or an annotation. These have
-/// always compared two attributes by KEY=NAME, and still do.
-std::string sql_of_typed(std::string_view typed);
-
 /// Parses `sql_of_typed`.
-/// @errors those of `event_filter::parse`, with advice if quotes are missing
+/// @errors those of `event_filter::parse`, with advice if quotes are missing.
+///   It also refuses to compare with a number such as 0042.
 result<event_filter> parse_typed_filter(std::string_view typed);
+
+/// Returns an attribute of the filter that only reads add to an event, or "".
+std::string unstored_name_in(const event_filter& filter);
+
+/// The same as `filter_warnings`, for a filter that may have KEY=VALUE.
+std::vector<std::string> typed_filter_warnings(std::string_view typed);
 
 /// Returns the likely mistakes in a valid filter, each with the right spelling.
 /// They are sentences without their subject, such as "mixes AND and OR".

@@ -182,7 +182,8 @@ void append_joiner::append(std::string_view key,
   if (!options.condition)
     return add(key, fields, body.size(), options, done, whole, into);
   auto events = whole();
-  if (auto ok = events ? check_conditional_events(*events) : result<void>{};
+  if (auto ok = events ? check_conditional_events(*options.condition, *events)
+                       : result<void>{};
       !ok)
     events = ok.error();
   add(key, fields, std::move(events), options, done);

@@ -186,6 +186,15 @@ void channel_follower::skip_to(log_offset next) {
   at_.next = next;
 }
 
+/// A live read has no end at which it could tell of an absent name.
+void channel_follower::look_for_misspelling() {
+  const auto& names = filter_.names();
+  if (names.misses >= actors::live_misses_min
+      && !std::exchange(has_judged_names_, true) && !names.absent().empty())
+    account_.add(
+      {.filter_errors = names.misses, .filter_error = names.problem()});
+}
+
 /// Sends the events from `at_` on. Returns false if it lacks credit, space in
 /// the send buffer, memory or the filter's verdict.
 bool channel_follower::send(downstream& to, feed_page& page) {
@@ -208,6 +217,8 @@ bool channel_follower::send(downstream& to, feed_page& page) {
       return false;
     if (*verdict == actors::filter_verdict::error)
       account_.count_error(filter_, page.event(i), at_.next);
+    else if (*verdict == actors::filter_verdict::unknown)
+      look_for_misspelling();
     has_skipped_ = !matches || account_.filter_errors + account_.erased > 0;
     if (matches) {
       --credit_;

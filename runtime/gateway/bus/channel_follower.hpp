@@ -77,6 +77,7 @@ private:
   bool goes_on(const downstream& to) const;
   bool take(downstream& to, feed_page& page);
   bool send(downstream& to, feed_page& page);
+  void look_for_misspelling();
   void skip_to(log_offset next);
   bool find_memory(downstream& to, const event_view& event);
   task<result<void>> catch_up(downstream& to);
@@ -94,6 +95,7 @@ private:
   /// lookup index instead of the shared feed.
   log_offset known_end_;
   actors::paced_filter filter_;
+  bool has_judged_names_ = false;
   read_account account_;
   uint64_t credit_;
   wakeup wake_;

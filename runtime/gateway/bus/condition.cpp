@@ -33,6 +33,55 @@ failure bad_condition_header(std::string_view name, const std::string& why) {
           std::string{name}};
 }
 
+failure cannot_judge(const std::string& why) {
+  return {ec::invalid_request,
+          "the condition cannot be checked: its filter cannot judge the "
+          "events that you publish, because "
+            + why,
+          "filter"};
+}
+
+bool has_a_subject(const event_batch& events) {
+  for (size_t i = 0; i < events.size(); ++i)
+    if (events[i].find("subject"))
+      return true;
+  return false;
+}
+
+result<void> try_filter(const actors::append_condition& condition,
+                        const event_batch& events) {
+  using enum actors::filter_verdict;
+  if (!condition.subjects.empty() && !has_a_subject(events))
+    return cannot_judge("it selects by subject, and they have none; set it, or "
+                        "put TRY() around the filter");
+  // The usual filter names only subjects, and need not be parsed again.
+  if (condition.is_by_subject() && !condition.filter.contains(" AND "))
+    return {};
+  auto filter = EVENTD_TRY(actors::event_filter::parse(condition.filter));
+  if (filter.takes_all())
+    return {};
+  // This may hold up the I/O thread about as long as parsing the events has.
+  auto steps = actors::filter_turn_steps + events.records().size();
+  actors::name_census names;
+  std::optional<size_t> doubtful;
+  auto has_judged = false;
+  for (size_t i = 0; i < events.size(); ++i) {
+    if (filter.rules_out(events[i]))
+      continue;
+    auto verdict = filter.evaluate_within(events[i], steps, &names);
+    if (verdict.value_or(match) == match)
+      return {};
+    has_judged = has_judged || verdict == no_match;
+    if (verdict != no_match || !names.missed.empty())
+      doubtful = doubtful.value_or(i);
+  }
+  // An audit event beside a booking must not hide a misspelling.
+  if (!doubtful || (has_judged && names.absent().empty()))
+    return {};
+  auto problem = filter.problem_with(events[*doubtful]);
+  return cannot_judge(problem.empty() ? names.problem() : problem);
+}
+
 } // namespace
 
 result<actors::append_condition> parse_condition(std::string_view position) {
@@ -52,6 +101,11 @@ with_conflict_filter(actors::append_condition condition,
   if (!simdjson::validate_utf8(typed))
     return failure{ec::invalid_request, "the filter is not in UTF-8"};
   auto filter = EVENTD_TRY(actors::parse_typed_filter(typed));
+  if (auto name = actors::unstored_name_in(filter); !name.empty())
+    return failure{ec::invalid_request,
+                   "the filter names " + name
+                     + ", which is not stored with an event; leave it out, "
+                       "because only events from the position on can conflict"};
   condition.filter = filter.text();
   if (auto lookup = actors::lookup_of(filter); lookup && lookup->subjects())
     condition.subjects = *lookup->subjects();
@@ -90,24 +144,12 @@ condition_of(std::span<const cloudevents::field> fields) {
   return asked;
 }
 
-std::string warning_from_trial(const actors::append_condition& condition,
-                               const event_batch& events) {
-  auto filter = actors::event_filter::parse(condition.filter);
-  auto steps = actors::filter_turn_steps;
-  if (!filter || filter->takes_all() || events.empty()
-      || filter->rules_out(events[0])
-      || filter->evaluate_within(events[0], steps)
-           != actors::filter_verdict::error)
-    return {};
-  return "the filter fails on the event that you publish, and such events "
-         "never conflict: "
-         + filter->problem_with(events[0]);
-}
-
-result<void> check_conditional_events(const event_batch& events) {
+result<void> check_conditional_events(const actors::append_condition& condition,
+                                      const event_batch& events) {
   if (events.empty())
     return failure{ec::invalid_request,
                    "a conditional publish needs at least one event"};
+  EVENTD_TRY(try_filter(condition, events));
   if (events.size() == 1)
     return {};
   std::vector<std::pair<std::string_view, std::string_view>> ids;

@@ -40,14 +40,12 @@ struct request_condition {
 result<std::unique_ptr<request_condition>>
 condition_of(std::span<const cloudevents::field> fields);
 
-/// Returns a warning if the filter fails on the request's first event, or "".
-/// A misspelt name fails on all events, so that none would ever conflict.
-std::string warning_from_trial(const actors::append_condition& condition,
-                               const event_batch& events);
-
-/// Checks that these events can be stored whole.
-/// @errors `ec::invalid_request`: there are none, or two have the same id
-result<void> check_conditional_events(const event_batch& events);
+/// Checks that these events can be stored whole, and that the filter can judge
+/// one of them. With a misspelt name it judges none, and would protect nothing.
+/// @errors `ec::invalid_request`, also if there are no events, or if two have
+///   the same id
+result<void> check_conditional_events(const actors::append_condition& condition,
+                                      const event_batch& events);
 
 failure delayed_with_condition();
 

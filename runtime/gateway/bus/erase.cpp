@@ -96,6 +96,9 @@ public:
         break;
     }
     EVENTD_CO_TRY(check_one_log());
+    if (auto problem = selector.names().problem(); !problem.empty())
+      problems_.emplace_back(
+        actors::readable("the filter has failed: " + problem));
     co_await confirm();
     co_await announce();
     co_return receipt();

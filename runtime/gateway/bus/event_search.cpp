@@ -216,7 +216,7 @@ event_search::last_matching(const found_log& in, log_offset from,
     event_visitor look = [&](const event_batch& batch, size_t i) {
       is_too_dense = ++visited > step_events_max;
       auto [verdict, why]
-        = filter ? filter->explain(batch[i])
+        = filter ? filter->explain(batch[i], &found.account.names)
                  : std::pair{actors::filter_verdict::match, std::string{}};
       if (verdict == actors::filter_verdict::match) {
         offsets.push_back(batch.first_offset + i);
@@ -240,6 +240,9 @@ event_search::last_matching(const found_log& in, log_offset from,
       found.account.add({0, errors.size(), last_error});
     end = begin;
   }
+  // Older events may have the names.
+  if (found.count == most)
+    found.account.names = {};
   co_return found;
 }
 

@@ -25,6 +25,18 @@ void read_account::add(const read_account& more) {
   if (filter_error.empty())
     filter_error = more.filter_error;
   memory_since = std::max(memory_since, more.memory_since);
+  names.add(more.names);
+}
+
+read_account read_account::with_name_errors() const {
+  auto told = *this;
+  if (filter_errors > 0) {
+    told.names.missed.clear();
+  } else if (has_filter_failed()) {
+    told.filter_errors = names.misses;
+    told.filter_error = names.problem();
+  }
+  return told;
 }
 
 std::vector<std::string> read_account::omissions() const {
@@ -42,6 +54,8 @@ std::vector<std::string> read_account::omissions() const {
   if (filter_errors > 0)
     all.push_back("left out " + events(filter_errors)
                   + " on which the filter failed, such as " + filter_error);
+  if (auto problem = names.problem(); !problem.empty())
+    all.push_back("the filter has failed: " + problem);
   return all;
 }
 
@@ -69,21 +83,35 @@ std::optional<search_progress> search_progress::parse(std::string_view line) {
   if (!document)
     return {};
   const auto& own = actors::object_at(*document, "eventdprogress");
-  return search_progress{
-    actors::number_at(own, "next"),
-    {.filter_errors = actors::number_at(own, "filterErrors"),
-     .filter_error = std::string{actors::string_at(own, "filterError")},
-     .erased = actors::number_at(own, "erased")}};
+  search_progress progress{actors::number_at(own, "next"),
+                           {.erased = actors::number_at(own, "erased")}};
+  auto& account = progress.account;
+  for (auto [key, names] : {std::pair{"seenNames", &account.names.seen},
+                            {"absentNames", &account.names.missed}})
+    for (const auto& name : actors::array_at(own, key))
+      if (name.is_string())
+        names->emplace(name.get_string());
+  // Another answer may have events with the absent names.
+  if (account.names.missed.empty()) {
+    account.filter_errors = actors::number_at(own, "filterErrors");
+    account.filter_error = actors::string_at(own, "filterError");
+  }
+  return progress;
 }
 
 std::string search_progress::json() const {
+  auto told = account.with_name_errors();
   boost::json::object own{{"next", next}};
-  if (account.erased > 0)
-    own["erased"] = account.erased;
-  if (account.filter_errors > 0) {
-    own["filterErrors"] = account.filter_errors;
-    own["filterError"] = account.filter_error;
+  if (told.erased > 0)
+    own["erased"] = told.erased;
+  if (told.filter_errors > 0) {
+    own["filterErrors"] = told.filter_errors;
+    own["filterError"] = told.filter_error;
   }
+  if (const auto& seen = told.names.seen; !seen.empty())
+    own["seenNames"] = boost::json::array(seen.begin(), seen.end());
+  if (auto absent = told.names.absent(); !absent.empty())
+    own["absentNames"] = boost::json::array(absent.begin(), absent.end());
   return std::string{prefix} + boost::json::serialize(own) + '}';
 }
 

@@ -25,6 +25,20 @@ struct read_account {
 
   void add(const read_account& more);
 
+  /// Returns the account for a reader that gets no other. If the filter has not
+  /// failed otherwise, the events that lacked an absent name count as errors.
+  read_account with_name_errors() const;
+
+  bool has_filter_failed() const {
+    return filter_errors > 0 || !names.absent().empty();
+  }
+
+  /// @param wants_remains the reader has asked for whatever the channel has
+  bool is_incomplete(bool wants_remains) const {
+    return has_filter_failed() || !memory_since.empty()
+           || (removed > 0 && !wants_remains);
+  }
+
   /// Returns a sentence for each kind of omission.
   std::vector<std::string> omissions() const;
 
@@ -36,6 +50,7 @@ struct read_account {
   /// When a channel in memory last started, if the range begins before that.
   std::string memory_since = {};
   uint64_t erased = 0; ///< Only a read without a filter counts these.
+  actors::name_census names = {};
 };
 
 /// Returns how many events of a range retention may have removed.

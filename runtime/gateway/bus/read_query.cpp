@@ -117,8 +117,7 @@ result<void> take(const query_parameter& param, read_query& out) {
 
 std::string warning_about_filter(std::string_view typed) {
   std::string all;
-  for (const auto& warning :
-       actors::filter_warnings(actors::sql_of_typed(typed)))
+  for (const auto& warning : actors::typed_filter_warnings(typed))
     all += (all.empty() ? "the filter " : ". It also ") + warning;
   return all;
 }

@@ -164,10 +164,13 @@ void add_range_notes(std::string& out, const read_account& account,
 void add_omissions(std::string& out, const read_account& account) {
   if (account.erased > 0)
     add_header(out, "Eventd-Erased", account.erased);
-  if (account.filter_errors == 0)
+  if (!account.has_filter_failed())
     return;
-  add_header(out, "Eventd-Filter-Errors", account.filter_errors);
-  add_header(out, "Eventd-Filter-Error", in_header(account.filter_error));
+  auto told = account.with_name_errors();
+  add_header(out, "Eventd-Filter-Errors", told.filter_errors);
+  add_header(out, "Eventd-Filter-Error", in_header(told.filter_error));
+  if (auto absent = told.names.absent(); !absent.empty())
+    add_header(out, "Eventd-Filter-Absent", in_header(absent.front()));
 }
 
 void append_omissions(std::string& out, std::string_view id,

@@ -151,7 +151,8 @@ void add_page_headers(std::string& out, std::string_view origin) {
     "Eventd-Kept-Number, Eventd-Partition, Eventd-Partitions, Location, "
     "Preference-Applied, Eventd-Deliver-At, Eventd-Replaced, Eventd-Removed, "
     "Eventd-Memory-Since, Eventd-Filter-Errors, Eventd-Filter-Error, "
-    "Eventd-Filter-Warning, Eventd-Id, Eventd-Open-Deliveries, Warning");
+    "Eventd-Filter-Absent, Eventd-Erased, Eventd-Filter-Warning, Eventd-Id, "
+    "Eventd-Open-Deliveries, Warning");
 }
 
 void add_preflight_headers(std::string& out,

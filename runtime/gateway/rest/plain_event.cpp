@@ -14,6 +14,7 @@
 #include "runtime/base/net/url.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
@@ -90,6 +91,13 @@ plain_event::take_headers(std::span<const cloudevents::field> headers) {
     }
   }
   return {};
+}
+
+void plain_event::set_time(int64_t wall_ms) {
+  if (!find_field(fields_, "ce-time").empty())
+    return;
+  time_ = to_rfc3339(wall_ms);
+  fields_.push_back({"ce-time", time_});
 }
 
 void plain_event::look_at(std::string_view body) {

@@ -30,6 +30,9 @@ public:
 
   std::span<const cloudevents::field> fields() const { return fields_; }
 
+  /// Sets `time`, unless the sender has.
+  void set_time(int64_t wall_ms);
+
   /// Finds the slips that would keep the data from being read as JSON.
   void look_at(std::string_view body);
   std::string_view warning() const { return warning_; }
@@ -55,6 +58,7 @@ private:
 
   std::map<std::string, attribute> attributes_; ///< `fields_` points into it.
   std::vector<cloudevents::field> fields_;
+  std::string time_;
   std::string_view warning_;
   bool has_given_id_ = false;
 };

@@ -5,6 +5,7 @@
 
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/base/cloudevents/json_writer.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/bus/condition.hpp"
 #include "runtime/gateway/bus/delivery_time.hpp"
 #include "runtime/gateway/bus/later.hpp"
@@ -173,20 +174,12 @@ result<void> read_publish(http_session& session, publish_request& asked) {
     auto plain = EVENTD_TRY(read_publish_query(session, asked.fields));
     asked.plain = std::move(plain);
   }
+  // With another time, the retry of a delayed event would be a new timer.
+  if (asked.plain && !asked.when)
+    asked.plain->set_time(wall_ms());
   if (asked.plain)
     asked.fields = asked.plain->fields();
   return asked.condition ? check_condition(session, asked) : result<void>{};
-}
-
-/// Skips large bodies and filters by subject, because it parses the body again.
-void try_conflict_filter(publish_request& asked, std::string_view body,
-                         const cloudevents::parse_limits& bounds) {
-  auto& own = *asked.condition;
-  if (own.condition.is_by_subject() || !own.filter_warning.empty()
-      || body.size() > limits::joined_body_bytes_max)
-    return;
-  if (auto events = cloudevents::parse_request(asked.fields, body, bounds))
-    own.filter_warning = warning_from_trial(own.condition, *events);
 }
 
 task<> store_events(http_session& session) {
@@ -214,8 +207,6 @@ task<> store_events(http_session& session) {
   } else if (body) {
     if (asked.plain)
       asked.plain->look_at(*body);
-    if (asked.condition)
-      try_conflict_filter(asked, *body, on.shared().event_bounds);
     publish_options options{
       .condition = asked.condition ? &asked.condition->condition : nullptr,
       .sender = session.caller().get()};

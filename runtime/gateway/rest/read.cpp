@@ -113,7 +113,9 @@ private:
   void tell_place(std::string& out, log_offset next);
   task<> fail(const failure& why);
   void add_headers(std::string& out);
+  std::string closing_fields() const;
   void tell_progress();
+  void conclude_names();
 
   bool is_full() const { return left_ == 0 || next_ >= stop_; }
 
@@ -147,6 +149,7 @@ private:
   std::string text_;
   std::shared_ptr<event_wait> wait_;
   log_offset told_;           ///< An EventSource would resume here.
+  bool has_all_last_ = false; ///< As many match as `last` asks for.
   bool is_costly_ = false;    ///< The filter has needed a job.
   bool lacks_memory_ = false; ///< The wait for memory has failed.
   bool known_ = false;        ///< The channel's status is known.
@@ -270,9 +273,11 @@ task<result<uint64_t>> read_job::skip_to_last(const found_log& log,
   EVENTD_CO_ASSIGN(
     auto found, co_await search.last_matching(log, next_, end, filter, count));
   // Otherwise the read passes the whole range, and so reports filter errors.
-  if (found.count == count || found.account.filter_errors == 0)
+  has_all_last_ = found.count == count;
+  if (has_all_last_ || !found.account.has_filter_failed())
     next_ = found.first;
-  if (found.count == count)
+  account_.names.seen = std::move(found.account.names.seen);
+  if (has_all_last_)
     account_ = {};
   co_return found.count;
 }
@@ -454,12 +459,25 @@ void read_job::tell_progress() {
     return;
   told_ms_ = bus_.now_ms();
   search_progress progress{next_.value, account_};
+  progress.account.names.add({.seen = filter_.names().seen});
   progress.account.filter_errors
     -= std::exchange(told_errors_, account_.filter_errors);
   if (format_ == read_format::sse)
     append_sse(text_, id_before(epoch_, next_), "progress", progress.json());
   else
     text_ += progress.json() + '\n';
+}
+
+/// At the end of its range, reports the names that no event has had. A read
+/// that waits gets only a few events, which prove little.
+void read_job::conclude_names() {
+  const auto& names = filter_.names();
+  if (names.misses < (query_.wait_ms > 0 ? actors::live_misses_min : 1)
+      || left_ == 0 || has_all_last_ || next_ < std::min(stop_, end_))
+    return;
+  account_.names.add(names);
+  if (!account_.names.absent().empty())
+    tell_progress();
 }
 
 /// Tells an EventSource where to resume, without giving it an event.
@@ -541,6 +559,14 @@ void read_job::add_headers(std::string& out) {
     add_header(out, "Preference-Applied", "exact");
 }
 
+/// Returns the headers that a stream can send only as trailers.
+std::string read_job::closing_fields() const {
+  std::string fields;
+  add_header(fields, "Eventd-Next-Offset", next_.value);
+  add_omissions(fields, account_);
+  return fields;
+}
+
 task<> read_job::fail(const failure& why) {
   if (lacks_memory_)
     co_return co_await session_.fail_as_node(why);
@@ -554,13 +580,13 @@ task<> read_job::fail(const failure& why) {
 }
 
 task<> read_job::answer_page() {
+  conclude_names();
   if (format_ == read_format::batch)
     text_ += ']';
   auto& out = session_.begin(200);
   add_header(out, "Content-Type", media_type(format_));
   add_headers(out);
-  add_header(out, "Eventd-Next-Offset", next_.value);
-  add_omissions(out, account_);
+  out += closing_fields();
   return session_.finish(std::exchange(text_, {}));
 }
 
@@ -613,11 +639,11 @@ task<> read_job::stream_lines() {
   add_header(out, "Content-Type", media_type(format_));
   add_headers(out);
   if (session_.speaks_chunked())
-    add_header(
-      out, "Trailer",
-      query_.filter.takes_all()
-        ? "Eventd-Next-Offset, Eventd-Erased"
-        : "Eventd-Next-Offset, Eventd-Filter-Errors, Eventd-Filter-Error");
+    add_header(out, "Trailer",
+               query_.filter.takes_all()
+                 ? "Eventd-Next-Offset, Eventd-Erased"
+                 : "Eventd-Next-Offset, Eventd-Filter-Errors, "
+                   "Eventd-Filter-Error, Eventd-Filter-Absent");
   if (!co_await session_.begin_stream())
     co_return;
   stay_ahead();
@@ -628,9 +654,7 @@ task<> read_job::stream_lines() {
     auto writing = session_.write_owned(std::exchange(text_, {}));
     if (!co_await std::move(writing))
       co_return;
-    trailer.clear();
-    add_header(trailer, "Eventd-Next-Offset", next_.value);
-    add_omissions(trailer, account_);
+    trailer = closing_fields();
     // A filter may skip events for hours, and an engine may give none. Then no
     // write would ever fail.
     if (is_empty && (partition_ || !query_.filter.takes_all())
@@ -653,6 +677,14 @@ task<> read_job::stream_lines() {
     }
     if (more && !*more && !is_full() && query_.wait_ms > 0)
       more = co_await wait_for_more(query_.wait_ms);
+  }
+  if (more && !query_.filter.takes_all()) {
+    tell_progress();
+    conclude_names();
+    trailer = closing_fields();
+    auto writing = session_.write_owned(std::exchange(text_, {}));
+    if (!co_await std::move(writing))
+      co_return;
   }
   if (more || more.error() == ec::shutting_down)
     co_await session_.end_stream(trailer);

@@ -9,6 +9,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/filter/shorthand.hpp"
 #include "actors/base/filter/typed_filter.hpp"
 #include "actors/base/object/document.hpp"
 #include "storage/model/limits.hpp"
@@ -59,7 +60,7 @@ result<void> take_replay_parameter(const query_parameter& given, int64_t now_ms,
     (given.name == "to" || given.name == "until" ? query.to : query.from) = *at;
   } else if (given.name == "filter") {
     auto filter = EVENTD_TRY(actors::parse_typed_filter(given.value));
-    query.filter = actors::sql_of_typed(given.value);
+    query.filter = actors::sql_of_typed(given.value).value();
     query.reads_data = filter.reads_data();
   } else if (given.name == "dryRun") {
     query.is_dry_run = given.value == "true";

@@ -43,10 +43,11 @@ void add_account(boost::json::object& summary, const read_account& account) {
   summary["removed"] = account.removed;
   if (!account.memory_since.empty())
     summary["memorySince"] = account.memory_since;
-  if (account.filter_errors == 0)
+  if (!account.has_filter_failed())
     return;
-  summary["filterErrors"] = account.filter_errors;
-  summary["filterError"] = account.filter_error;
+  auto told = account.with_name_errors();
+  summary["filterErrors"] = told.filter_errors;
+  summary["filterError"] = told.filter_error;
 }
 
 boost::json::object replay_summary(const actors::stored_object& stored,
@@ -221,8 +222,10 @@ private:
       co_return summary;
     (*summary)["warnings"] = std::move(plan.warnings);
     // A replay that runs counts its errors itself.
-    if (!query.is_dry_run)
+    if (!query.is_dry_run) {
       plan.account.filter_errors = 0;
+      plan.account.names = {};
+    }
     add_account(*summary, plan.account);
     co_return summary;
   }

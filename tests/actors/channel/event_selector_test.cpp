@@ -23,7 +23,7 @@ TEST_CASE("an erase selects what fulfils both its filter and its offsets",
 
 TEST_CASE("an erase counts the events on which its filter fails",
           "[actors][erase]") {
-  auto selector = event_selector::of({"size > 1"}).value();
+  auto selector = event_selector::of({"id > 1"}).value();
   CHECK_FALSE(selector.selects(tests::one_event("a")[0], log_offset{7}));
   auto tally = selector.take_tally();
   CHECK(tally.filter_errors == 1);

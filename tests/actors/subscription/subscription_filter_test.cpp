@@ -70,7 +70,7 @@ TEST_CASE("a cursor passes unwanted events, but no open one",
   CHECK(run(5) == "5 low 7");
   subscription_status statistics;
   filter.add_figures(statistics);
-  CHECK(statistics.filter_errors == 1);
+  CHECK(statistics.filter_errors == 0);
 }
 
 } // namespace eventd::actors

@@ -110,7 +110,7 @@ test('a filtered replay goes on where a stream ended, with the same filter only'
     asked.push(/from=(\w+)/.exec(request.url)[1]);
     answer.writeHead(asked.length === 3 ? 403 : 200, {
       'eventd-earliest-offset': 0, 'eventd-end-offset': 30,
-      trailer: 'eventd-next-offset', connection: 'close',
+      'preference-applied': 'exact', trailer: 'eventd-next-offset', connection: 'close',
     });
     answer.addTrailers({ 'eventd-next-offset': Math.min(asked.length * 10, 30) });
     answer.end();

@@ -16,7 +16,7 @@ import { run } from './command_tools.mjs';
 
 const it = onOneNode('omissions');
 
-const totals = ['150', '149.99', 403, 'free', undefined, 20];
+const totals = ['150', '149.99', 403, 'free', 'unknown', 20, undefined];
 const orders = totals.map((total, id) => event(id, { data: { total } }));
 const removed = /retention has removed up to 30 events of this range/;
 const failed = /left out 2 events on which the filter failed, such as offset [34]: .*(TRY|EXISTS)/;
@@ -49,7 +49,7 @@ test('each source and target of replay says what it has left out', async (t) => 
 
   const omissions = [
     { flags: '--channel expired --since 30d', count: 10, says: removed, isIncomplete: true },
-    { flags: '--channel expired --last 11', count: 10, says: removed, isIncomplete: true },
+    { flags: '--channel expired --last 11', count: 10, says: removed },
     { flags: '--channel expired --from earliest', count: 10, says: removed },
     { flags: '--channel expired --last 10', count: 10 },
     // Only a running node knows when the last removed event was stored.
@@ -58,16 +58,16 @@ test('each source and target of replay says what it has left out', async (t) => 
     { flags: '--channel orders --last 2 --filter data.total>100', count: 2, says: failed, isIncomplete: true },
     { flags: '--channel orders --since 1h --filter subject=order-7', count: 0 },
     { flags: '--channel orders --since 2h --until 1h', count: 0 },
-    { flags: '--channel orders --since 1h', count: 6 },
+    { flags: '--channel orders --since 1h', count: 7 },
   ];
   const local = [`--sink ${sink.url}`, `--output ${join(folder, 'out')}`, '--dry-run'];
   const check = (source, target, { flags, count, says, isIncomplete }) => t.test(`${source} ${flags} ${target}`, async () => {
     const line = [`replay -n npm ${source}`, flags, target.replace('OWN', flags.split(' ')[1])];
-    const { out, err } = has(await run(...line, '--strict'), { code: isIncomplete ? 6 : 0 });
+    const { out, err } = has(await run(...line), { code: isIncomplete ? 6 : 0 });
     has(out + err, RegExp(`replay(ed)? ${count} events`));
     has(err.trim().split('\n').at(-1), says ?? ((last) => !/retention|filter failed/.test(last)));
     if (isIncomplete)
-      has(await run(...line), { code: 0, err: says });
+      has(await run(...line, '--no-strict'), { code: 0, err: says });
   });
   for (const target of [...local, '--into copy', '--through OWN', '--through OWN --dry-run'])
     for (const omission of omissions)
@@ -91,7 +91,7 @@ it('reads, streams and seeks tell what retention has removed', async (at) => {
   has(await at.http('GET', `channels/c/events?from=${from}`), { headers: { 'eventd-removed': '30' } });
   has(await at.http('GET', 'channels/c/events?from=30'), { headers: { 'eventd-removed': undefined } });
   has((await at.subscribe({ from })).first, { op: 'granted', from: 30, removed: 30 });
-  has(await run(eventctl, 'read c --since 30d'), { code: 0, err: removed });
+  has(await run(eventctl, 'read c --since 30d'), { code: 6, err: removed });
   has(await run(eventctl, 'read c --from 31'), { code: 0, err: '' });
   await at.share({ start: 'latest' });
   await until(() => run(eventctl, `subscription seek jobs --to ${from}`), { code: 0, err: removed });
@@ -106,7 +106,7 @@ it('reads and streams tell on how many events the filter has failed', async (at)
   has(pluck(page.body, 'id'), ['0', '1', '2']);
   has(await (await at.subscribe({ from: 'earliest', filter })).next('position'), { filterErrors: 2, filterError: /^offset 3/ });
   has(await run(`eventctl --server ${at.node.url} read ${at.channel} --filter ${filter}`),
-    { code: 0, out: (out) => out.trim().split('\n').length === 3, err: failed });
+    { code: 6, out: (out) => out.trim().split('\n').length === 3, err: failed });
 });
 
 it('a filter means the same in the tools, over HTTP and in an annotation', async (at) => {
@@ -116,7 +116,7 @@ it('a filter means the same in the tools, over HTTP and in an annotation', async
     subject: `order-${id}`, type: `order.${['paid', 'sent'][id]}`, time: `2027-01-01T1${id}:00:00+02:00`,
     data: { currency: ['EUR', 'USD'][id], total: ['100.00', '99.50'][id], id: 'ID' + id },
   }))).replace(/"ID(\d)"/g, (_, i) => ids[i]));
-  const filters = ['subject=order-0', 'type=order.paid', 'data.currency=EUR', 'data.total=100', 'data.total >= 100',
+  const filters = ['subject=order-0', 'type=order.paid', 'data.currency=EUR', 'data.total=100.00', 'data.total >= 100',
     `data.id=${ids[0]}`, "time < '2027-01-01T08:30:00Z'"];
   for (const [i, filter] of filters.entries()) {
     const sink = await startSink(at.t);

@@ -70,15 +70,15 @@ it('a Broker takes any filter as the condition', async (at) => {
   const send = (id, filter, more) => appendIf(at, start, [event(id, more)],
     { 'eventd-conflict-filter': Buffer.from(filter).toString('latin1') }, 'brokers/b');
   has(await send(0, 'FALSE', { subject: 'zoë', data: { owner: 'x' } }), storedAt(0));
-  has(await send(1, "data.owner = 'y'"), storedAt(1));
-  has(await send(2, "data.owner = 'x'"), conflictAt(0));
-  has(await send(2, 'subject=zoë'), conflictAt(0));
+  has(await send(1, "data.owner = 'y'", { data: { owner: 'z' } }), storedAt(1));
+  has(await send(2, "TRY(data.owner = 'x')"), conflictAt(0));
+  has(await send(2, 'subject=zoë', { subject: 'zoë' }), conflictAt(0));
   has(await send(3, "type = 'b' AND id = '1' OR id = '9'"), { status: 202, headers: { 'eventd-filter-warning': /AND/ } });
-  has(await send(4, "subjet = 'zoë'", { subject: 'zoë' }), { status: 202, headers: { 'eventd-filter-warning': /has no subjet/ } });
-  has(await send(5, "subject IN ('zoë') AND (data.owner=x)"), conflictAt(0));
+  has(await send(4, "subjet = 'zoë'", { subject: 'zoë' }), refused(400, /has no subjet/));
+  has(await send(5, "subject IN ('zoë') AND (data.owner=x)", { subject: 'other' }), conflictAt(0));
   // Two writers have made the same id, and their events differ only in an attribute.
-  has(await send(6, "id = '6'", { seat: 'a', time: '2027-01-01T00:00:00Z' }), storedAt(4));
-  has(await send(6, "id = '6'", { seat: 'b' }), conflictAt(4));
+  has(await send(6, "id = '6'", { seat: 'a', time: '2027-01-01T00:00:00Z' }), storedAt(3));
+  has(await send(6, "id = '6'", { seat: 'b' }), conflictAt(3));
   has(await send(6, "id = '6'", { seat: 'a' }), { status: 202, headers: { 'eventd-duplicates': '1' } });
 });
 

@@ -151,7 +151,7 @@ it('server-sent events count all erased events', async (at) => {
 it('a receipt is incomplete if the filter fails or a channel is protected', async (at) => {
   await at.createChannel();
   await at.createChannel('kept', { protect: true });
-  await at.publish([event(0, { size: 2 }), event(1)]);
+  await at.publish([event(0, { size: 2 }), event(1, { size: 'large' }), event(2)]);
   await at.publish(mixed(), 'kept');
   has(await erase(at, { filter: 'size > 1' }),
     erased(1, { complete: false, problems: [/has failed on 1 event/] }));

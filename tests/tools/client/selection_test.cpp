@@ -16,16 +16,9 @@ TEST_CASE("a start that could be a time of day is refused", "[tools][client]") {
   CHECK(tools::parse_start("4:030").value().from == "30");
 }
 
-TEST_CASE("a filter is KEY=VALUE unless it makes sense as SQL",
-          "[tools][client]") {
+TEST_CASE("a filter that is refused names its flag", "[tools][client]") {
   CHECK(tools::filter_sql("type=order.paid").value() == "type = 'order.paid'");
-  CHECK(tools::filter_sql("source=/a/b").value() == "source = '/a/b'");
-  for (auto sql : {"", "a = b", "type='*'", "n=-1.5", "a=TRUE", "a!=b", "a>=b",
-                   "subject=id", "id=data.id"})
-    CHECK(tools::filter_sql(sql).value() == sql);
-  CHECK(tools::filter_sql("id=007").value() == "id = '007'");
-  CHECK(tools::filter_sql("type=data.new").value() == "type = 'data.new'");
-  CHECK(
-    tools::filter_sql("type=a_b.*").error().detail.find(R"(type LIKE 'a\_b.%')")
-    != std::string::npos);
+  auto why = tools::filter_sql("type=a.*", "--conflict-filter").error();
+  CHECK(why.field == "--conflict-filter");
+  CHECK(why.detail.starts_with("KEY=VALUE has no wildcards"));
 }

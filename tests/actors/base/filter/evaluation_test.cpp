@@ -21,7 +21,8 @@ constexpr auto order_data = R"({"n": 100, "total": 100.5, "a.b": true,
 std::string outcome_of(std::string_view text,
                        std::string_view data = order_data) {
   constexpr std::array errors{"",        "math",     "cast",
-                              "missing", "function", "generic"};
+                              "missing", "function", "generic",
+                              "null",    "not JSON", "not stored"};
   auto batch
     = tests::order_event({{"hops", "3", attribute_type::integer, {}},
                           {"urgent", "true", attribute_type::boolean, {}},
@@ -35,6 +36,8 @@ std::string outcome_of(std::string_view text,
   auto event = batch[0];
   evaluation run{event};
   auto x = run.of(*root);
+  if (run.missed_in_or)
+    return "missing";
   if (run.error != error_kind::none)
     return errors.at(static_cast<size_t>(run.error));
   REQUIRE((root->reads_event() || x.is == root->is));
@@ -264,14 +267,14 @@ TEST_CASE("CESQL casts between all its types (3.7)", "[filter]") {
 TEST_CASE("a filter reads JSON data by its path", "[filter]") {
   check_outcomes({
     {"data.n", "100"},
-    {"data.N", "missing"},
+    {"data.N", "null"},
     {"data.items[1].and_so", "'é'"},
     {"data['a.b']", "true"},
-    {"data.items[2]", "missing"},
-    {"data.items.0", "missing"},
-    {"data[0]", "missing"},
-    {"data.n.n", "missing"},
-    {"data.nil", "missing"},
+    {"data.items[2]", "null"},
+    {"data.items.0", "null"},
+    {"data[0]", "null"},
+    {"data.n.n", "null"},
+    {"data.nil", "null"},
     {"data.items", "cast"},
     {"EXISTS data.items", "true"},
     {"EXISTS data.nil", "false"},
@@ -291,10 +294,46 @@ TEST_CASE("a filter reads JSON data by its path", "[filter]") {
   });
 }
 
+TEST_CASE("a missing field is unknown, as NULL is in SQL", "[filter]") {
+  check_outcomes({
+    {"data.x = 1 OR TRUE", "true"},
+    {"data.x = 1 OR FALSE", "null"},
+    {"data.nil = 1 AND FALSE", "false"},
+    {"data.nil = 1 AND TRUE", "null"},
+    {"NOT (data.x = 1)", "null"},
+    {"NOT (data.x = 1 AND FALSE)", "true"},
+    {"data.x = 1 XOR TRUE", "null"},
+    {"LOWER(data.x) != 'a'", "null"},
+    {"100 IN (data.x, data.n)", "true"},
+    {"7 NOT IN (data.x, data.n)", "null"},
+    {"data.x = 1 OR type > 1", "cast"},
+    {"TRY(data.x = 1 OR TRUE)", "true"},
+    {"TRY(absent = 1 OR TRUE)", "false"},
+    {"eventdoffset > 1", "not stored"},
+  });
+}
+
+TEST_CASE("TYPEOF names the types of JSON", "[filter]") {
+  check_outcomes({
+    {"TYPEOF(data.n)", "'number'"},
+    {"TYPEOF(data.total)", "'number'"},
+    {"TYPEOF(data.items[1].and_so)", "'string'"},
+    {"TYPEOF(data['a.b'])", "'boolean'"},
+    {"TYPEOF(data.items)", "'array'"},
+    {"TYPEOF(data.items[1])", "'object'"},
+    {"TYPEOF(data.nil)", "'null'"},
+    {"TYPEOF(data.x)", "'null'"},
+    {"TYPEOF(id)", "'string'"},
+    {"TYPEOF(hops)", "'number'"},
+    {"TYPEOF(absent)", "missing"},
+  });
+}
+
 TEST_CASE("data that is not JSON has no members", "[filter]") {
   for (const auto* data : {"", "n", R"({"n": 1)", "\xff"}) {
     CHECK(outcome_of("data.n") == "100");
-    CHECK(outcome_of("data.n", data) == "missing");
+    CHECK(outcome_of("data.n", data) == (*data == '\0' ? "null" : "not JSON"));
+    CHECK(outcome_of("EXISTS data.n", data) == "false");
     CHECK(outcome_of("id", data) == "'7'");
   }
 }

@@ -26,6 +26,9 @@ TEST_CASE("a filter matches only if it is true without an error", "[filter]") {
                         {"id = 8", filter_verdict::no_match},
                         {"id = 8 OR id = 7", filter_verdict::match},
                         {"absent = 1 OR TRUE", filter_verdict::error},
+                        {"absent = 1 OR FALSE", filter_verdict::unknown},
+                        {"absent = 1 AND type > 1", filter_verdict::unknown},
+                        {"data.a = 1", filter_verdict::unknown},
                         {"true", filter_verdict::match},
                         {"flag", filter_verdict::match},
                         {"word", filter_verdict::no_match}}) {
@@ -38,6 +41,29 @@ TEST_CASE("a filter matches only if it is true without an error", "[filter]") {
     CHECK(after("id > 0").evaluate(batch[0]) == x.second);
     CHECK(!after("id < 0").matches(batch[0]));
     CHECK(after("TRUE").text() == filter.text());
+  }
+}
+
+TEST_CASE("a name is absent only if no event that mattered has it",
+          "[filter]") {
+  for (const auto& [sql, absent] :
+       filter_rows{{"data.a = 1 OR data.b = 1 OR data.nil = 1", ""},
+                   {"data.a = 7 OR data.bb = 1", "data.bb "},
+                   {"type = 'order.paid' AND tenat = 'a'", "tenat "},
+                   {"data.x = 1 AND type = 'other'", ""},
+                   {"data.x = 1 AND FALSE", ""},
+                   {"TYPEOF(data.x) = 'string'", "data.x "},
+                   {"subject LIKE 'a%'", ""},
+                   {"TRY(data.x = 1) OR data.a = 7", ""},
+                   {"(EXISTS x AND x = 1) OR data.a = 7", ""}}) {
+    name_census names;
+    for (const auto* data : {R"({"a":1,"b":0})", R"({"a":2,"nil":null})", "{}"})
+      parsed_filter(sql).evaluate(tests::order_event({}, data)[0], &names);
+    std::string found;
+    for (const auto& name : names.absent())
+      found += name + ' ';
+    INFO(sql);
+    CHECK(found == absent);
   }
 }
 

@@ -29,7 +29,8 @@ TEST_CASE("a typed filter takes what its user means", "[filter]") {
                                 {"data.in=USD", no_match},
                                 {"TRUE AND (data.in=EUR)", match},
                                 {"TRUE AND (subject=order-8)", no_match},
-                                {"own=other", match},
+                                {"own=other", no_match},
+                                {"own = other", match},
                                 {"own=x", match},
                                 {"data.total > 100", match},
                                 {"100 > data.total", no_match},
@@ -53,7 +54,7 @@ TEST_CASE("a typed filter takes what its user means", "[filter]") {
     auto filter = parse_typed_filter(typed).value();
     CHECK(filter.evaluate(batch[0]) == verdict);
     CHECK(event_filter::parse(filter.text()).value() == filter);
-    CHECK(filter_warnings(sql_of_typed(typed)).empty());
+    CHECK(typed_filter_warnings(typed).empty());
   }
 }
 
@@ -64,6 +65,7 @@ TEST_CASE("a likely mistake in a filter gets the right spelling", "[filter]") {
         {"subject = Order-4711", "subject = 'Order-4711'"},
         {"a = 1 AND data.currency != EUR", "data.currency != 'EUR'"},
         {"TRY(NOT type = 'x')", "write NOT (type = 'x')"},
+        {"data.no = 2024-101", "data.no = '2024-101'"},
         {"type LIKE 'a*'", "write % instead"},
         {"eventdoffset IN (3, 5)", "from, to and partition instead"},
         {"time > '2027-01-01'", "such as '2026-01-31T12:00:00Z'"}}) {
@@ -78,7 +80,10 @@ TEST_CASE("a likely mistake in a filter gets the right spelling", "[filter]") {
   for (auto [typed, ending] :
        {std::pair{"type = order.paid", "type = 'order.paid'"},
         {"subject=a b", "subject = 'a b'"},
-        {"type=order.*", "type LIKE 'order.%'"}})
+        {"type = order.*", "type LIKE 'order.%'"},
+        {"subject IN (-042)", "to compare it as a string"},
+        {"data.no = 0042", "to compare it as a string"},
+        {"data.no IN (1, 2024-001)", "to compare it as a string"}})
     CHECK_THAT(parse_typed_filter(typed).error().detail, EndsWith(ending));
 }
 
