@@ -44,6 +44,12 @@ bool have_same_content(const event_view& left, const event_view& right) {
     left, right, [&] { return are_equal_json(left.data(), right.data()); });
 }
 
+uint64_t hash_of_content(const event_view& event) {
+  auto value = claims_json_data(event) ? hash_of_json(event) : std::nullopt;
+  auto hash = value ? *value : sip_hash(process_secret(), event.data());
+  return sip_hash(sip_hash(hash, event.type()), subject_of(event))[0];
+}
+
 bool reuse_check::reuses_id(const event_view& event, const event_view& original,
                             log_offset at) {
   if (original.is_blank() || event.find_header(hops_header)

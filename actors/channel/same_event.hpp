@@ -24,6 +24,9 @@ inline std::string_view subject_of(const event_view& event) {
 /// compared by value.
 bool have_same_content(const event_view& left, const event_view& right);
 
+/// Returns a hash that such events share, within this process.
+uint64_t hash_of_content(const event_view& event);
+
 /// Compares published events with their originals. It parses each original only
 /// once, because many small events may repeat the id of a large one.
 class reuse_check {

@@ -94,6 +94,13 @@ std::string json_of(const event_fields& x) {
   return out;
 }
 
+result<event_batch> parse_event(std::string_view event_json) {
+  const ce::field type{"Content-Type", "application/cloudevents+json"};
+  const any_sender anybody;
+  return ce::parse_request({&type, 1}, event_json,
+                           {1, limits::json_depth_max, &anybody});
+}
+
 http_request structured_request(std::string target, std::string event_json) {
   return {"POST",
           std::move(target),
@@ -104,10 +111,7 @@ http_request structured_request(std::string target, std::string event_json) {
 result<http_request> binary_request(std::string target,
                                     std::string_view event_json,
                                     const std::function<bool()>& takes_amqp) {
-  const ce::field type{"Content-Type", "application/cloudevents+json"};
-  const any_sender anybody;
-  auto events = ce::parse_request({&type, 1}, event_json,
-                                  {1, limits::json_depth_max, &anybody});
+  auto events = parse_event(event_json);
   if (!events)
     return events.error();
   auto event_type = (*events)[0].find("datacontenttype");

@@ -6,11 +6,12 @@
 #include <functional>
 #include <string>
 #include <string_view>
-
-#include "storage/model/error.hpp"
-#include "tools/client/http_client.hpp"
 #include <utility>
 #include <vector>
+
+#include "storage/model/error.hpp"
+#include "storage/model/event.hpp"
+#include "tools/client/http_client.hpp"
 
 /// Events as a tool makes and sends them. Pure; any thread; never blocks.
 namespace eventd::tools {
@@ -34,6 +35,10 @@ std::string guess_type(std::string& data);
 /// in it byte for byte, other UTF-8 as a string, other bytes as base64. Only
 /// where its type is guessed, JSON becomes UTF-8 without a byte-order mark.
 std::string json_of(const event_fields& x);
+
+/// Checks an event as a server does, as far as that needs no permissions.
+/// @errors `ec::invalid_event`
+result<event_batch> parse_event(std::string_view event_json);
 
 /// Whether eventd could take events at this path, maybe behind a proxy.
 bool may_be_eventd(std::string_view target);

@@ -3,6 +3,7 @@
 
 #include "tools/client/event_text.hpp"
 
+#include <algorithm>
 #include <cstring>
 
 #include "runtime/base/cloudevents/amqp_extension.hpp"
@@ -150,6 +151,24 @@ std::optional<marks_span> find_marks(std::string_view line, server_marks& out) {
   return out.offset ? std::optional{span} : std::nullopt;
 }
 
+bool keeps_time_as_it_is(std::string_view key) {
+  return key == "time" || key == "cloudEventsVersion"
+         || key == runtime::cloudevents::amqp_extension;
+}
+
+/// Looks at the members after the marks. Usually there is only the data, which
+/// the server writes last, and which is too large to walk over.
+bool has_time_or_amqp(std::string_view tail) {
+  for (scanner in{tail}; in.take(',');) {
+    auto key = in.string().value_or("");
+    if (keeps_time_as_it_is(key))
+      return true;
+    if (key == "data" || key == "data_base64" || !in.take(':') || !in.value())
+      break;
+  }
+  return false;
+}
+
 std::string_view unquoted(std::string_view value) {
   if (value.size() >= 2 && value.front() == '"' && value.back() == '"')
     return value.substr(1, value.size() - 2);
@@ -188,11 +207,22 @@ result<std::vector<json_member>> members_of(std::string_view object) {
 }
 
 result<server_marks> append_unmarked(std::string& out, std::string_view line,
-                                     bool for_old_server) {
+                                     copy_options how) {
   server_marks marks;
-  if (auto span = for_old_server ? std::nullopt : find_marks(line, marks)) {
-    out.append(line.substr(0, span->begin));
-    out.append(line.substr(span->end));
+  auto add_time = [&] {
+    if (!marks.time.empty())
+      out.append(R"(,"time":")").append(marks.time).append("\"");
+  };
+  if (auto span = how.for_old_server || how.may_be_edited
+                    ? std::nullopt
+                    : find_marks(line, marks)) {
+    auto head = line.substr(0, span->begin);
+    auto tail = line.substr(span->end);
+    out.append(head);
+    if (how.keeps_time && !head.contains(R"("time":)")
+        && !has_time_or_amqp(tail))
+      add_time();
+    out.append(tail);
     return marks;
   }
   marks = {};
@@ -201,7 +231,7 @@ result<server_marks> append_unmarked(std::string& out, std::string_view line,
     return members.error();
   auto separator = '{';
   for (auto& x : *members) {
-    if (is_mark(x.key, for_old_server)) {
+    if (is_mark(x.key, how.for_old_server)) {
       note(marks, x.key, unquoted(x.value));
       continue;
     }
@@ -212,6 +242,9 @@ result<server_marks> append_unmarked(std::string& out, std::string_view line,
     out.append("\":");
     out.append(x.value);
   }
+  if (how.keeps_time && separator != '{'
+      && std::ranges::none_of(*members, keeps_time_as_it_is, &json_member::key))
+    add_time();
   out.append(separator == '{' ? "{}" : "}");
   return marks;
 }

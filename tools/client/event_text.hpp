@@ -33,13 +33,20 @@ struct server_marks {
   std::string_view trace = {}; ///< `eventdtrace`; may be empty.
 };
 
+struct copy_options {
+  bool for_old_server = false; ///< Keeps only what eventd 0.12 takes.
+  /// An event without `time` gets the one at which it was stored. An AMQP
+  /// message does not, because its properties must stay as they are.
+  bool keeps_time = false;
+  bool may_be_edited = false; ///< Its members may not be in the server's order.
+};
+
 /// Finds the server's marks and appends to `out` the event without any member
 /// that begins with "eventd", except those that a copy needs. The other bytes
 /// stay as they were.
 /// `{"id":"1","eventdoffset":"7"}` appends `{"id":"1"}` and answers offset 7.
 /// @errors `ec::invalid_event`: not one JSON object; `out` is unchanged.
-/// @param for_old_server keeps only what eventd 0.12 takes
 result<server_marks> append_unmarked(std::string& out, std::string_view line,
-                                     bool for_old_server = false);
+                                     copy_options how = {});
 
 } // namespace eventd::tools

@@ -6,11 +6,9 @@ add_custom_command(OUTPUT bash_completion.cpp DEPENDS ${completion}
 add_library(eventd_completion_files STATIC bash_completion.cpp)
 target_link_libraries(eventd_completion_files PRIVATE eventd_rules)
 
-find_library(CSV_LIBRARY csv REQUIRED)
-
 eventd_module(NAME eventctl_tool
   PUBLIC eventd::client eventd::runtime yaml-cpp
-  PRIVATE eventd_completion_files ${CSV_LIBRARY}
+  PRIVATE eventd_completion_files
   PRECOMPILED)
 
 add_executable(eventctl main.cpp)

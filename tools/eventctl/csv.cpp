@@ -3,12 +3,15 @@
 
 #include "tools/eventctl/csv.hpp"
 
-#include <csv.h>
-
 #include <algorithm>
-#include <memory>
+#include <deque>
 #include <set>
+#include <span>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "actors/base/text/utf8.hpp"
 #include "runtime/base/cloudevents/json_writer.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/try.hpp"
@@ -18,170 +21,372 @@ namespace eventd::eventctl {
 
 namespace {
 
-struct csv_row {
-  std::vector<std::string> cells;
-  size_t line = 0;
-};
-
-failure bad_line(size_t line, const std::string& why) {
-  return {ec::invalid_event, "line " + std::to_string(line) + ": " + why};
-}
+/// So many rows above the header may be a title.
+constexpr size_t title_rows_max = 5;
 
 std::string_view without_blanks(std::string_view cell) {
+  if (cell.starts_with("\xef\xbb\xbf")) // Files were joined.
+    cell.remove_prefix(3);
   auto begin = std::min(cell.find_first_not_of(" \t\r\n"), cell.size());
   return cell.substr(begin, cell.find_last_not_of(" \t\r\n") + 1 - begin);
 }
 
-/// Collects what libcsv reports.
-struct row_collector {
-  std::vector<csv_row> rows;
-  csv_row open;
-
-  static void on_cell(void* bytes, size_t size, void* self) {
-    auto& cell = static_cast<row_collector*>(self)->open.cells.emplace_back();
-    if (size > 0)
-      cell.assign(static_cast<const char*>(bytes), size);
-  }
-
-  static void on_row(int /*last*/, void* self) {
-    auto& [rows, open] = *static_cast<row_collector*>(self);
-    auto row = std::exchange(open, {});
-    if (!std::ranges::all_of(row.cells, &std::string_view::empty,
-                             without_blanks))
-      rows.push_back(std::move(row));
-  }
-};
-
-/// Returns the rows that are not empty.
-result<std::vector<csv_row>> csv_rows(std::string_view text, size_t line,
-                                      char delimiter) {
-  csv_parser parser{};
-  csv_init(&parser, CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL);
-  const std::unique_ptr<csv_parser, void (*)(csv_parser*)> guard{&parser,
-                                                                 csv_free};
-  csv_set_delim(&parser, static_cast<unsigned char>(delimiter));
-  csv_set_space_func(&parser, [](unsigned char) { return 0; }); // Trim nothing.
-  row_collector found;
-  for (; !text.empty(); ++line) {
-    auto piece = text.substr(0, std::min(text.find('\n'), text.size()) + 1);
-    text.remove_prefix(piece.size());
-    if (found.open.line == 0)
-      found.open.line = line;
-    if (csv_parse(&parser, piece.data(), piece.size(), row_collector::on_cell,
-                  row_collector::on_row, &found)
-        != piece.size())
-      return bad_line(line, "a quote is out of place; put the whole value in "
-                            "quotes, and double each quote inside it");
-  }
-  if (csv_fini(&parser, row_collector::on_cell, row_collector::on_row, &found)
-      != 0)
-    return bad_line(found.open.line, "a quote is not closed");
-  return std::move(found.rows);
+bool is_blank(const csv_cell& cell) {
+  return without_blanks(cell.text).empty();
 }
 
-/// Returns each usual delimiter that the header has outside of quotes.
-std::string delimiters_in_header(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \r\n"), text.size()));
-  std::string found;
-  auto is_quoted = false;
-  for (auto c : text) {
-    is_quoted = is_quoted != (c == '"');
-    if (!is_quoted && c == '\n')
-      break;
-    if (!is_quoted && (c == ',' || c == ';' || c == '\t')
-        && found.find(c) == std::string::npos)
-      found += c;
-  }
-  auto has_bar = text.substr(0, text.find('\n')).find('|') != text.npos;
-  return !found.empty() ? found : has_bar ? "|" : ",";
+bool is_empty_row(const csv_row& row) {
+  return std::ranges::all_of(row.cells, [](const csv_cell& cell) {
+    return cell.text.empty() && !cell.is_quoted;
+  });
 }
 
-result<std::vector<csv_row>> rows_by_delimiter(std::string_view text,
-                                               std::optional<char> delimiter) {
-  // Excel reads and writes a first line such as "sep=;".
-  auto rest = text;
-  if (auto first = take_word(rest, '\n');
-      ascii::lower(first.substr(0, 4)) == "sep="
-      && first.size() == (first.ends_with('\r') ? 6 : 5))
-    return csv_rows(rest, 2, delimiter.value_or(first[4]));
-  auto candidates
-    = delimiter ? std::string{*delimiter} : delimiters_in_header(text);
-  if (candidates.size() == 1)
-    return csv_rows(text, 1, candidates.front());
-  std::vector<std::vector<csv_row>> fitting;
-  for (auto candidate : candidates)
-    if (auto rows = csv_rows(text, 1, candidate);
-        rows && std::ranges::all_of(*rows, [&](const csv_row& row) {
-          return row.cells.size() == rows->front().cells.size();
-        }))
-      fitting.push_back(std::move(*rows));
-  if (fitting.size() != 1)
-    return bad_line(1, "it is unclear what separates the columns; say it with "
-                       "--delimiter");
-  return std::move(fitting.front());
+bool has_one_value(const csv_row& row) {
+  return std::ranges::all_of(std::span{row.cells}.subspan(1), is_blank);
 }
 
-/// A year can be the name of a later column. Any other number is a value.
-bool is_value(std::string_view name, size_t column) {
-  auto is_year = column > 0 && name.size() == 4 && parse_number(name) >= 1'900U
+/// Such as 2026-01, 01/2026 or 31.01.2026.
+bool is_month_or_day(std::string_view text) {
+  constexpr size_t bytes_max = 10;
+  if (text.size() > bytes_max)
+    return false;
+  std::vector<size_t> digits{0};
+  for (auto c : text)
+    if (c == '-' || c == '/' || c == '.')
+      digits.push_back(0);
+    else
+      digits.back() += ascii::is_digit(c) ? 1 : bytes_max;
+  auto year = text.substr(
+    digits.front() == 4 ? 0 : text.size() - std::min<size_t>(text.size(), 4),
+    4);
+  std::ranges::sort(digits);
+  return digits.size() > 1 && digits.back() == 4 && digits.front() > 0
+         && digits[digits.size() - 2] <= 2 && parse_number(year) >= 1'900U
+         && parse_number(year) <= 2'100U;
+}
+
+/// A column may be named after a month or day, and a later one after a year.
+/// Any other number shows that the file has no header.
+bool is_value(std::string_view name, size_t column, std::string_view below) {
+  auto is_year = name.size() == 4 && parse_number(name) >= 1'900U
                  && parse_number(name) <= 2'100U;
-  return !is_year && std::ranges::any_of(name, ascii::is_digit)
+  if ((column > 0 && is_year)
+      || (is_month_or_day(name) && !is_month_or_day(below)))
+    return false;
+  return std::ranges::any_of(name, ascii::is_digit)
          && name.find_first_not_of("0123456789.,:/+- ") == name.npos;
 }
 
-result<std::vector<std::string>> column_names(const csv_row& header) {
-  std::vector<std::string> names;
-  std::set<std::string> seen;
-  for (const auto& cell : header.cells) {
-    std::string name{without_blanks(cell)};
-    if (is_value(name, names.size()))
-      return bad_line(header.line,
-                      "'" + name
-                        + "' looks like a value, but the first row must name "
-                          "the columns; add such a row, or rename this column");
-    if (!name.empty() && !seen.insert(name).second)
-      return bad_line(header.line,
-                      "two columns are called '" + name + "'; rename one");
-    names.push_back(std::move(name));
-  }
-  return names;
+/// Excel reads and writes a first line such as "sep=;".
+std::optional<char> declared_delimiter(std::string_view text) {
+  auto line = text.substr(0, text.find_first_of("\r\n"));
+  if (line.size() != 5 || !ascii::iequals(line.substr(0, 4), "sep="))
+    return {};
+  return line[4];
 }
 
-result<std::string> object_of(const csv_row& row,
-                              const std::vector<std::string>& names) {
-  std::string json;
-  runtime::cloudevents::json_object_writer object{json};
-  for (size_t i = 0; i < std::max(names.size(), row.cells.size()); ++i) {
-    auto has_name = i < names.size() && !names[i].empty();
-    if (has_name && i >= row.cells.size())
-      return bad_line(row.line, "the row ends before the column '" + names[i]
-                                  + "'; each row needs all columns");
-    if (has_name)
-      object.string(names[i], row.cells[i]);
-    else if (i < row.cells.size() && !without_blanks(row.cells[i]).empty())
-      return bad_line(row.line,
-                      "column " + std::to_string(i + 1)
-                        + " has a value, but no name in the header; name it, "
-                          "or quote a value that contains the delimiter");
+/// One attempt to read a file in one format.
+class table_reader {
+public:
+  table_reader(text_input& input, csv_format format)
+    : format(format), input_(input), rows_(input, format) {}
+
+  /// @param visit null only checks the table
+  result<void> read(const record_visitor& visit) {
+    EVENTD_TRY(read_header());
+    std::string json;
+    for (csv_row row; EVENTD_TRY(next(row));) {
+      if (is_header_again(row)) {
+        ++repeated_headers_;
+        continue;
+      }
+      EVENTD_TRY(check(row));
+      ++records;
+      if (visit)
+        EVENTD_TRY(visit({object_of(row, json), row.line}));
+    }
+    return {};
   }
-  object.close();
-  return json;
+
+  const quote_signs& signs() const { return rows_.signs(); }
+  bool has_columns() const { return header_.cells.size() > 1; }
+  bool has_quoted_header() const {
+    return std::ranges::any_of(header_.cells, &csv_cell::is_quoted);
+  }
+
+  /// Whether the header has a space after each delimiter.
+  bool looks_padded() const {
+    auto is_padded = [](const csv_cell& x) {
+      return !x.is_quoted && x.text.starts_with(' ');
+    };
+    return has_columns() && is_padded(header_.cells[1])
+           && std::ranges::all_of(
+             std::span{header_.cells}.subspan(1),
+             [&](const auto& x) { return is_padded(x) || x.text.empty(); });
+  }
+
+  std::vector<std::string> notes() const {
+    constexpr size_t names_bytes_max = 200;
+    auto named = names_;
+    std::erase(named, "");
+    std::vector<std::string> all;
+    // Nothing else shows that a first row of words was meant as data.
+    if (records > 0)
+      all.push_back("the columns are "
+                    + actors::start_and_end(
+                      fmt::to_string(fmt::join(named, ", ")), names_bytes_max));
+    if (titles > 0)
+      all.push_back(
+        fmt::format("skipped the title above line {}", header_.line));
+    if (empty_rows_ > 0)
+      all.push_back(
+        fmt::format("skipped {} row(s) without any value", empty_rows_));
+    if (repeated_headers_ > 0)
+      all.push_back(fmt::format("skipped {} row(s) that repeat the header",
+                                repeated_headers_));
+    return all;
+  }
+
+  const csv_format format;
+  size_t titles = 0;
+  size_t records = 0;
+  bool has_doubtful_title = false;
+
+private:
+  result<bool> read_filled(csv_row& row) {
+    while (EVENTD_TRY(rows_.read(row))) {
+      if (!is_empty_row(row))
+        return true;
+      empty_rows_ += row.cells.size() > 1 && !header_.cells.empty() ? 1 : 0;
+    }
+    return false;
+  }
+
+  result<bool> next(csv_row& row) {
+    for (auto has_row = true; has_row;) {
+      if (ahead_.empty()) {
+        has_row = EVENTD_TRY(read_filled(row));
+      } else {
+        row = std::move(ahead_.front());
+        ahead_.pop_front();
+      }
+      // A line of spaces is a value only in a table with one column.
+      if (has_row
+          && (!has_columns() || row.cells.size() > 1
+              || !is_blank(row.cells[0])))
+        return true;
+    }
+    return false;
+  }
+
+  /// A title has one value, and the header below it has more.
+  result<void> read_header() {
+    EVENTD_TRY(input_.rewind());
+    EVENTD_TRY(input_.read_more());
+    if (declared_delimiter(input_.text()))
+      input_.take(std::size("sep="));
+    auto has_header = false;
+    for (csv_row row; !has_header && ahead_.size() <= title_rows_max
+                      && EVENTD_TRY(read_filled(row));) {
+      has_header = !has_one_value(row);
+      if (!ahead_.empty() || has_header || !is_blank(row.cells[0]))
+        ahead_.push_back(std::move(row));
+    }
+    if (ahead_.empty())
+      return {};
+    header_ = has_header ? ahead_.back() : ahead_.front();
+    titles = has_header ? ahead_.size() - 1 : 0;
+    // These might as well be the first rows of a table with one column.
+    has_doubtful_title = titles > 1 && ahead_[0].cells.size() < 3
+                         && ahead_[titles - 1].line + 1 == header_.line;
+    ahead_.erase(ahead_.begin(),
+                 ahead_.begin() + static_cast<ptrdiff_t>(titles) + 1);
+    if (csv_row row; ahead_.empty() && EVENTD_TRY(read_filled(row)))
+      ahead_.push_back(std::move(row));
+    if (titles > 0 && ahead_.empty())
+      return unnamed_value(header_, 1);
+    return name_columns(ahead_.empty() ? csv_row{} : ahead_.front());
+  }
+
+  result<void> name_columns(const csv_row& first) {
+    // R's write.table has no cell for the name of its first column.
+    if (first.cells.size() == header_.cells.size() + 1
+        && first.cells[0].is_quoted
+        && std::ranges::all_of(header_.cells, &csv_cell::is_quoted))
+      header_.cells.emplace(header_.cells.begin());
+    // pandas and R write the names of their rows there.
+    auto has_index = is_blank(header_.cells[0]) && !first.cells.empty()
+                     && !is_blank(first.cells[0]);
+    std::set<std::string> seen;
+    for (const auto& cell : header_.cells) {
+      std::string name{without_blanks(cell.text)};
+      auto column = names_.size();
+      if (!has_index
+          && is_value(name, column,
+                      column < first.cells.size()
+                        ? without_blanks(first.cells[column].text)
+                        : ""))
+        return bad_line(
+          header_.line,
+          "'" + name
+            + "' looks like a value, but the first row must name "
+              "the columns; add such a row, or rename this column");
+      if (!name.empty() && !seen.insert(name).second)
+        return bad_line(header_.line,
+                        "two columns are called '" + name + "'; rename one");
+      names_.push_back(std::move(name));
+    }
+    if (has_index)
+      for (names_[0] = "index"; seen.contains(names_[0]);)
+        names_[0].insert(0, "_");
+    return {};
+  }
+
+  bool is_header_again(const csv_row& row) const {
+    auto name_of
+      = [](const csv_cell& cell) { return without_blanks(cell.text); };
+    return has_columns()
+           && std::ranges::equal(row.cells, header_.cells, {}, name_of,
+                                 name_of);
+  }
+
+  failure unnamed_value(const csv_row& row, size_t column) const {
+    return bad_line(
+      row.line,
+      fmt::format("column {} has a value, but no name in the "
+                  "header; name it, or quote a value that contains "
+                  "the delimiter{}",
+                  column + 1,
+                  records == 0 ? ". Remove a title that has one" : ""));
+  }
+
+  result<void> check(const csv_row& row) const {
+    for (size_t i = 0; i < std::max(names_.size(), row.cells.size()); ++i) {
+      auto has_name = i < names_.size() && !names_[i].empty();
+      if (has_name && i >= row.cells.size())
+        return bad_line(row.line, "the row ends before the column '" + names_[i]
+                                    + "'; each row needs all columns");
+      if (!has_name && i < row.cells.size() && !is_blank(row.cells[i]))
+        return unnamed_value(row, i);
+    }
+    return {};
+  }
+
+  std::string_view object_of(const csv_row& row, std::string& json) const {
+    json.clear();
+    runtime::cloudevents::json_object_writer object{json};
+    for (size_t i = 0; i < names_.size(); ++i)
+      if (!names_[i].empty())
+        object.string(names_[i], row.cells[i].text);
+    object.close();
+    return json;
+  }
+
+  text_input& input_;
+  csv_row_reader rows_;
+  std::deque<csv_row> ahead_; ///< Read while it looked for the header.
+  csv_row header_;
+  std::vector<std::string> names_; ///< Empty for a column without values.
+  size_t repeated_headers_ = 0;
+  size_t empty_rows_ = 0;
+};
+
+struct csv_trial {
+  result<csv_layout> layout;
+  quote_signs signs;
+  size_t titles = 0;
+  size_t records = 0;
+  bool has_columns = false;
+  bool has_quoted_header = false;
+};
+
+csv_trial try_format(text_input& input, csv_format format) {
+  table_reader table{input, format};
+  auto done = table.read(nullptr);
+  if (!format.is_padded && table.looks_padded())
+    return try_format(
+      input, {format.delimiter, format.has_quoting, /*is_padded=*/true});
+  auto has_columns
+    = table.has_columns()
+      && (!table.has_doubtful_title || done || table.records > 1);
+  if (table.has_doubtful_title)
+    done
+      = bad_line(table.titles + 1,
+                 "it is unclear whether this is the header, below a title; put "
+                 "an empty line above it, or for one column give a --delimiter "
+                 "that the file does not have");
+  return {done ? result<csv_layout>{csv_layout{format, table.notes()}}
+               : done.error(),
+          table.signs(),
+          table.titles,
+          table.records,
+          has_columns,
+          table.has_quoted_header()};
+}
+
+/// Databases write tabs without quoting, and spreadsheets with it.
+csv_trial try_delimiter(text_input& input, char delimiter,
+                        std::optional<bool> has_quoting) {
+  auto quoted = try_format(input, {delimiter, has_quoting.value_or(true)});
+  const auto& signs = quoted.signs;
+  if (has_quoting || !signs.has_quoted)
+    return quoted;
+  auto may_be_glued = signs.multiline_line > 0 && signs.bare_line > 0;
+  if (delimiter == '\t' && !quoted.has_quoted_header && !signs.is_cut_off) {
+    auto plain = try_format(input, {delimiter, /*has_quoting=*/false});
+    auto is_data
+      = signs.bare_line > 0 || (signs.has_needless && !signs.has_doubled);
+    if (plain.layout && (!quoted.layout || is_data))
+      return plain;
+    may_be_glued
+      = may_be_glued
+        || (plain.layout && signs.multiline_line > 0 && !signs.has_doubled);
+  }
+  if (quoted.layout && may_be_glued)
+    quoted.layout
+      = bad_line(signs.multiline_line,
+                 "it is unclear whether this quote is data, or begins "
+                 "a value of several lines; say it with --quoting "
+                 "none or --quoting double");
+  return quoted;
 }
 
 } // namespace
 
-result<std::vector<csv_record>> read_csv(std::string_view text,
-                                         std::optional<char> delimiter) {
-  auto rows = EVENTD_TRY(rows_by_delimiter(text, delimiter));
-  std::vector<csv_record> records;
-  if (rows.empty())
-    return records;
-  auto names = EVENTD_TRY(column_names(rows.front()));
-  for (size_t i = 1; i < rows.size(); ++i) {
-    auto row = std::move(rows[i]); // Frees it for the record.
-    records.push_back({EVENTD_TRY(object_of(row, names)), row.line});
+result<csv_layout> find_csv_layout(text_input& input, csv_options given) {
+  EVENTD_TRY(input.rewind());
+  EVENTD_TRY(input.read_more());
+  if (auto delimiter
+      = given.delimiter ? given.delimiter : declared_delimiter(input.text()))
+    return try_delimiter(input, *delimiter, given.has_quoting).layout;
+  std::string begin{input.text()};
+  std::vector<csv_trial> tables;
+  for (auto delimiter : std::string_view{",;\t|"}) {
+    // A bar is as often a part of a name.
+    if (!begin.contains(delimiter) || (delimiter == '|' && !tables.empty()))
+      continue;
+    if (auto trial = try_delimiter(input, delimiter, given.has_quoting);
+        trial.has_columns)
+      tables.push_back(std::move(trial));
   }
-  return records;
+  if (tables.empty())
+    return try_delimiter(input, ',', given.has_quoting).layout;
+  // Another delimiter takes the header for a title. The fault of a table shows
+  // best in the format that gets furthest.
+  auto rank = [](const csv_trial& x) {
+    return std::pair{x.layout ? 0 : SIZE_MAX - x.records, x.titles};
+  };
+  std::ranges::stable_sort(tables, {}, rank);
+  if (tables.size() > 1 && tables[0].layout
+      && rank(tables[0]) == rank(tables[1]))
+    return bad_line(
+      1, "it is unclear what separates the columns; say it with --delimiter");
+  return std::move(tables[0].layout);
+}
+
+result<void> read_csv(text_input& input, csv_format format,
+                      const record_visitor& visit) {
+  return table_reader{input, format}.read(visit);
 }
 
 } // namespace eventd::eventctl

@@ -5,25 +5,33 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "storage/model/error.hpp"
+#include "tools/eventctl/csv_rows.hpp"
+#include "tools/eventctl/json_records.hpp"
 
+/// Reads tables as spreadsheets, pandas, R and databases save them. One row
+/// names the columns, and each later one becomes an object of strings.
 namespace eventd::eventctl {
 
-struct csv_record {
-  std::string json; ///< An object with a string for each column.
-  size_t line = 0;  ///< Where its row begins, from 1.
+/// What the user has said of a file. The rest is found out.
+struct csv_options {
+  std::optional<char> delimiter = {};
+  std::optional<bool> has_quoting = {};
 };
 
-/// Reads CSV (RFC 4180) as spreadsheets save it. The first row names the
-/// columns. It skips empty rows, and empty columns without a name. Pure.
-/// @param text UTF-8 without a byte-order mark
-/// @param delimiter if none, a comma, semicolon or tab, as the header has it
-/// @errors `ec::invalid_event`, with the line: a quote is out of place, a row
-///   does not fit the header, or the header is unclear
-result<std::vector<csv_record>> read_csv(std::string_view text,
-                                         std::optional<char> delimiter = {});
+struct csv_layout {
+  csv_format format;
+  std::vector<std::string> notes; ///< Its columns, and the rows left out.
+};
+
+/// Reads the whole file, to find the one format in which it is a table.
+/// @errors `ec::invalid_event`, with the line: there is none, or several;
+///   those of the input
+result<csv_layout> find_csv_layout(text_input& input, csv_options given = {});
+
+/// @errors those of `find_csv_layout` and of the visitor
+result<void> read_csv(text_input& input, csv_format format,
+                      const record_visitor& visit);
 
 } // namespace eventd::eventctl

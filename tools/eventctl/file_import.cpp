@@ -5,13 +5,19 @@
 
 #include <algorithm>
 #include <iostream>
+#include <set>
 
+#include <fmt/format.h>
+
+#include "actors/channel/same_event.hpp"
+#include "runtime/base/cloudevents/copy_extensions.hpp"
+#include "storage/model/limits.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/problem.hpp"
-#include "tools/eventctl/csv.hpp"
+#include "tools/client/repeat_marker.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/shorthand.hpp"
 #include "tools/eventctl/table.hpp"
@@ -24,19 +30,44 @@ namespace {
 /// A filter may have 4 KiB. Percent-encoding may triple that in the URL.
 constexpr size_t lookup_bytes_max = 3'000;
 
-bool fits_a_lookup(const std::string& text) {
+bool fits_a_lookup(std::string_view text) {
   return text.size() < 500 && text.find('\\') == std::string::npos;
 }
 
-/// A read changes the line breaks of the data.
-bool has_same_data(std::string_view event, std::string_view other) {
-  auto mine = raw_at(event, "data");
-  auto theirs = raw_at(other, "data");
-  if (mine == theirs)
-    return true;
-  auto parsed = parse_answer(mine);
-  auto parsed_other = parse_answer(theirs);
-  return parsed && parsed_other && *parsed == *parsed_other;
+/// The hashes by which an import recognises an event.
+struct event_print {
+  explicit event_print(const event_view& event)
+    : key(actors::sip_hash(
+        actors::sip_hash(actors::process_secret(), event.source()),
+        event.id())),
+      content(actors::hash_of_content(event)) {
+    // A dead letter is not the event that has failed.
+    if (auto dead = event.find("eventddeadoffset"))
+      content += actors::sip_hash(key, dead->value)[0];
+  }
+
+  /// For the later events with this id and this content.
+  id_entry::hash key_of_copies() const {
+    return actors::sip_hash(key, std::to_string(content));
+  }
+
+  id_entry::hash key;
+  uint64_t content;
+};
+
+/// A log can have an id twice, and its export then tells the events apart.
+/// Returns 0 if this line does not.
+uint64_t copy_mark_of(std::string_view json, const tools::server_marks& marks) {
+  auto mark = marks.offset
+                ? std::to_string(*marks.offset) + std::string{marks.time}
+              : json.contains(runtime::cloudevents::repeat_extension)
+                ? string_at(json, runtime::cloudevents::repeat_extension)
+                : "";
+  return mark.empty() ? 0 : std::hash<std::string>{}(mark) | 1U;
+}
+
+failure at_line(size_t line, const failure& why) {
+  return {why.code, "line " + std::to_string(line) + ": " + why.detail};
 }
 
 /// Returns the number of events that the channel has, or 0 if it has no index.
@@ -60,139 +91,180 @@ result<uint64_t> count_indexed(tools::http_client& server,
 
 } // namespace
 
-result<void> file_import::add(file_record record, const options& from) {
-  if (from.is_csv || !is_cloud_event(record.json)) {
-    auto event = event_for(record.json, from.recipe);
-    if (!event)
-      return failure{event.error().code, "line " + std::to_string(record.line)
-                                           + ": " + event.error().detail};
-    if (!from.is_csv && wrapped_.empty() && !raw_at(record.json, "id").empty()
-        && !raw_at(record.json, "source").empty()
-        && !raw_at(record.json, "type").empty())
-      std::cerr << "warning: line " << record.line
-                << " has an id, source and type, but no specversion, so it "
-                   "becomes the data of a new event\n";
-    record.json = wrapped_.emplace_back(tools::json_of(*event));
-    if (!from.recipe.id_field.empty())
-      named_.push_back({event->source, event->id, events_.size()});
+result<void> file_import::read_event(const file_record& record,
+                                     file_event& event) const {
+  event.json.clear();
+  event.line = record.line;
+  event.is_plain = from_.csv || !is_cloud_event(record.json);
+  event.is_named = !event.is_plain || !from_.recipe.id_field.empty();
+  if (!event.is_plain) {
+    event.marks = EVENTD_TRY(tools::append_unmarked(
+      event.json, record.json, {.keeps_time = true, .may_be_edited = true}));
+    return {};
   }
-  events_.push_back(record);
+  event.marks = {};
+  event.json = tools::json_of(EVENTD_TRY(event_for(record.json, from_.recipe)));
+  if (!from_.csv && plain_count_ == 0 && !raw_at(record.json, "id").empty()
+      && !raw_at(record.json, "source").empty()
+      && !raw_at(record.json, "type").empty())
+    std::cerr << "warning: line " << record.line
+              << " has an id, source and type, but no specversion, so it "
+                 "becomes the data of a new event\n";
   return {};
 }
 
-/// Empties the JSON of a record that is in the file twice. Two different ones
-/// with one id are an error, because the channel would drop the second.
-result<void> file_import::check_ids() {
-  std::ranges::sort(named_);
-  const named_event* first = nullptr;
-  for (const auto& next : named_) {
-    if (first == nullptr || first->source != next.source
-        || first->id != next.id) {
-      first = &next;
-      continue;
-    }
-    const auto& original = events_[first->index];
-    auto& copy = events_[next.index];
-    if (std::exchange(copy.json, {}) != original.json)
-      return failure{ec::invalid_event,
-                     "lines " + std::to_string(original.line) + " and "
-                       + std::to_string(copy.line)
-                       + " differ, but have the same id '" + next.id
-                       + "'; --id-field must name a field that is unique"};
-  }
-  return {};
+result<void> file_import::each_event(const event_visitor& visit) {
+  file_event event;
+  auto visit_record = [&](const file_record& record) -> result<void> {
+    ++event.index;
+    if (auto read = read_event(record, event); !read)
+      return at_line(record.line, read.error());
+    return visit(event);
+  };
+  return from_.csv ? read_csv(*input_, format_, visit_record)
+                   : read_json_records(*input_, visit_record);
 }
 
-result<void> file_import::load(const options& from) {
-  auto text = tools::read_text(from.path);
-  if (!text && from.is_csv && text.error() == ec::invalid_request)
-    return failure{text.error().code,
-                   text.error().detail + " (in a spreadsheet: \"CSV UTF-8\")"};
-  text_ = EVENTD_TRY(std::move(text));
-  auto first = text_.find_first_not_of(" \t\r\n[\x1e");
-  auto is_json = first != std::string::npos && text_[first] == '{';
+result<void> file_import::check_event(const file_event& event) {
+  auto parsed = tools::parse_event(event.json);
+  if (!parsed)
+    return at_line(event.line, parsed.error());
+  auto view = (*parsed)[0];
+  if (view.data().size() > limits::body_bytes_max)
+    return at_line(event.line,
+                   {ec::payload_too_large,
+                    "the data has more than 16 MiB, which no server takes"});
+  ++count_;
+  plain_count_ += event.is_plain ? 1 : 0;
+  if (!event.is_named)
+    return {};
+  if (named_count_++ == 0 || only_source_ != view.source())
+    only_source_ = named_count_ == 1 ? view.source() : "";
+  fits_lookups_
+    = fits_lookups_ && fits_a_lookup(view.id()) && fits_a_lookup(view.source());
+  event_print print{view};
+  auto mark = copy_mark_of(event.json, event.marks);
+  auto first = EVENTD_TRY(ids_.find(print.key));
+  if (first.index == 0)
+    return ids_.store(
+      {print.key, event.index, event.line, print.content, mark});
+  if (mark != first.mark) {
+    ++first.copies;
+    return ids_.store(first);
+  }
+  if (first.content == print.content)
+    return {};
+  return failure{
+    ec::invalid_event,
+    fmt::format("lines {} and {} differ, but have the same id '{}'; {}",
+                first.line, event.line, view.id(),
+                event.is_plain ? "--id-field must name a field that is unique"
+                               : "each event of a source needs its own")};
+}
+
+result<void> file_import::check() {
+  auto input = text_input::open(from_.path, from_.encoding);
+  if (!input && input.error() != ec::invalid_request)
+    return input.error();
+  auto is_json = !from_.csv;
   auto read = [&]() -> result<void> {
-    if (!from.is_csv) {
-      for (auto record : EVENTD_TRY(records_of(text_)))
-        EVENTD_TRY(add(record, from));
-      return check_ids();
-    }
-    auto rows = EVENTD_TRY(read_csv(text_, from.delimiter));
-    for (const auto& row : rows)
-      EVENTD_TRY(add({row.json, row.line}, from));
-    // Nothing else shows that a first row of words was meant as data.
-    if (!rows.empty())
-      std::cerr << "note: the columns are "
-                << tools::printable(field_names(rows.front().json)) << '\n';
-    return check_ids();
+    input_ = EVENTD_TRY(std::move(input));
+    EVENTD_TRY(input_->read_more());
+    auto first = input_->text().find_first_not_of(" \t\r\n[\x1e");
+    is_json = first != std::string::npos && input_->text()[first] == '{';
+    auto layout = from_.csv ? EVENTD_TRY(find_csv_layout(*input_, *from_.csv))
+                            : csv_layout{};
+    format_ = layout.format;
+    EVENTD_TRY(
+      each_event([this](const auto& event) { return check_event(event); }));
+    for (const auto& note : layout.notes)
+      std::cerr << "note: " << tools::printable(note) << '\n';
+    return {};
   };
-  if (auto done = read(); !done)
-    return failure{done.error().code,
-                   tools::shown_path(from.path) + ": " + done.error().detail
-                     + (is_json != from.is_csv ? ""
-                        : is_json              ? "; for JSON, use --ndjson"
-                                               : "; for CSV, use --csv")};
-  return {};
+  auto done = read();
+  if (done)
+    return done;
+  const auto& why = done.error();
+  const auto* advice
+    = why == ec::invalid_request
+        ? (from_.csv ? " (in a spreadsheet: \"CSV UTF-8\"), or give --encoding"
+                     : ", or give --encoding")
+      : why != ec::invalid_event || is_json != from_.csv.has_value() ? ""
+      : is_json ? "; for JSON, use --ndjson"
+                : "; for CSV, use --csv";
+  return failure{why.code,
+                 tools::shown_path(from_.path) + ": " + why.detail + advice};
 }
 
-/// Returns filters that together match each stored event with one of the ids.
-std::vector<std::string> file_import::filters_for(uint64_t indexed) const {
-  // Looking up one id costs about as much as reading so many events.
-  constexpr uint64_t events_per_lookup = 200;
-  auto fits = [](const named_event& event) {
-    return fits_a_lookup(event.id) && fits_a_lookup(event.source);
-  };
-  if (indexed <= events_per_lookup * named_.size()
-      || !std::ranges::all_of(named_, fits)) {
-    const auto& source = named_.front().source;
-    auto is_one = source == named_.back().source && fits_a_lookup(source);
-    return {is_one ? "source = " + sql_string(source) : ""};
+result<void> file_import::mark_stored(std::string_view line) {
+  std::string json;
+  auto parsed = tools::append_unmarked(json, line) ? tools::parse_event(json)
+                                                   : failure{ec::invalid_event};
+  if (!parsed)
+    return {}; // It cannot be one of the file, whose events are all valid.
+  event_print print{(*parsed)[0]};
+  auto first = EVENTD_TRY(ids_.find(print.key));
+  if (first.index == 0)
+    return {};
+  auto is_same = first.content == print.content;
+  // A row may have been edited since. A CloudEvent that differs is another one.
+  if (first.stored == 0 && (is_same || plain_count_ == count_)) {
+    changed_count_ += is_same ? 0 : 1;
+    first_changed_line_
+      = std::min(first_changed_line_, is_same ? UINT64_MAX : first.line);
+    first.stored = 1;
+    return ids_.store(first);
   }
-  std::vector<std::string> filters;
-  for (auto next = named_.begin(); next != named_.end();) {
-    const auto& source = next->source;
-    std::string ids;
-    for (; next != named_.end() && next->source == source
-           && ids.size() < lookup_bytes_max;
-         ++next)
-      ids += (ids.empty() ? "" : ",") + sql_string(next->id);
-    filters.push_back("id IN (" + ids + ") AND source = " + sql_string(source));
-  }
-  return filters;
-}
-
-/// Empties the JSON of the record that this stored event was made from.
-void file_import::mark_stored(std::string_view stored) {
-  named_event name{string_at(stored, "source"), string_at(stored, "id")};
-  auto same = std::ranges::lower_bound(named_, name);
-  if (same == named_.end() || same->id != name.id
-      || same->source != name.source)
-    return;
-  auto& own = events_[same->index];
-  if (auto json = std::exchange(own.json, {});
-      !json.empty() && !has_same_data(json, stored))
-    changed_lines_.push_back(own.line);
+  if (first.copies == 0)
+    return {};
+  auto copies = EVENTD_TRY(ids_.find(print.key_of_copies()));
+  copies.index = first.index;
+  ++copies.stored;
+  return ids_.store(copies);
 }
 
 result<void> file_import::find_stored(tools::http_client& server,
                                       const tools::object_ref& log) {
+  // Looking up one id costs about as much as reading so many events.
+  constexpr uint64_t events_per_lookup = 200;
+  if (plain_count_ == 0
+      && (log.plural == "queues" || log.plural.ends_with("sinks")))
+    return failure{ec::invalid_request,
+                   "a queue or sink may have passed them on"};
   auto indexed = EVENTD_TRY(count_indexed(server, log));
   // The server is silent while its filter skips events.
   tools::event_stream stream{tools::http_client{
     server.address(), {.answer_timeout = std::chrono::hours{1}}}};
-  for (const auto& filter : filters_for(indexed)) {
+  auto look_up = [&](const std::string& filter) -> result<void> {
     EVENTD_TRY(stream.open(log.channel(), {.filter = filter}));
     for (std::string_view lines; !(lines = EVENTD_TRY(stream.next())).empty();)
       while (!lines.empty())
-        mark_stored(take_word(lines, '\n'));
-  }
-  return {};
+        EVENTD_TRY(mark_stored(take_word(lines, '\n')));
+    return {};
+  };
+  if (indexed <= events_per_lookup * named_count_ || !fits_lookups_)
+    return look_up(only_source_.empty() || !fits_lookups_
+                     ? ""
+                     : "source = " + sql_string(only_source_));
+  std::set<std::string> asked; // Bounded by a 200th of the channel.
+  std::string ids;
+  auto look_up_ids
+    = [&] { return look_up("id IN (" + std::exchange(ids, {}) + ')'); };
+  EVENTD_TRY(each_event([&](const file_event& event) -> result<void> {
+    if (!event.is_named)
+      return {};
+    auto id = sql_string(EVENTD_TRY(tools::parse_event(event.json))[0].id());
+    if (asked.insert(id).second)
+      ids += (ids.empty() ? "" : ",") + id;
+    return ids.size() < lookup_bytes_max ? result<void>{} : look_up_ids();
+  }));
+  return ids.empty() ? result<void>{} : look_up_ids();
 }
 
 void file_import::skip_stored(
   tools::http_client& server,
   const std::vector<tools::object_ref>& candidates) {
-  if (named_.empty())
+  if (named_count_ == 0)
     return;
   auto done = tools::first_found(
     candidates, [&](const auto& log) { return find_stored(server, log); });
@@ -201,19 +273,44 @@ void file_import::skip_stored(
     std::cerr << "warning: only the channel's dedup window can drop the events "
                  "of an earlier import, because they cannot be looked up: "
               << tools::one_line(done.error()) << '\n';
-  if (!changed_lines_.empty())
-    std::cerr << "warning: " << changed_lines_.size()
+  if (changed_count_ > 0)
+    std::cerr << "warning: " << changed_count_
               << " record(s) differ from the stored event with their id, first "
                  "in line "
-              << std::ranges::min(changed_lines_)
+              << first_changed_line_
               << ", and are not stored; to store them, give another --source\n";
 }
 
-std::vector<file_record> file_import::take_new_events() {
-  named_.clear();
-  std::erase_if(events_,
-                [](const file_record& event) { return event.json.empty(); });
-  return std::move(events_);
+/// @param is_repeated is set if the file has the id for several events
+result<bool> file_import::is_new(const file_event& event, bool& is_repeated) {
+  if (!event.is_named)
+    return true;
+  event_print print{EVENTD_TRY(tools::parse_event(event.json))[0]};
+  auto first = EVENTD_TRY(ids_.find(print.key));
+  is_repeated = first.copies > 0;
+  if (first.index == event.index)
+    return first.stored == 0;
+  if (copy_mark_of(event.json, event.marks) == first.mark)
+    return false;
+  auto copies = EVENTD_TRY(ids_.find(print.key_of_copies()));
+  if (copies.stored == 0)
+    return true;
+  --copies.stored;
+  EVENTD_TRY(ids_.store(copies));
+  return false;
+}
+
+result<void> file_import::each_new_event(const record_visitor& visit) {
+  tools::repeat_marker repeats;
+  return each_event([&](file_event& event) -> result<void> {
+    auto is_repeated = false;
+    auto is_wanted = EVENTD_TRY(is_new(event, is_repeated));
+    // The marker would remember each id that it sees.
+    if (is_repeated || event.json.contains("eventddeadoffset"))
+      repeats.look_at(event.json, event.marks);
+    skipped_ += is_wanted ? 0 : 1;
+    return is_wanted ? visit({event.json, event.line}) : result<void>{};
+  });
 }
 
 } // namespace eventd::eventctl

@@ -3,6 +3,7 @@
 
 #include "tools/eventctl/commands.hpp"
 
+#include <algorithm>
 #include <iostream>
 #include <memory>
 
@@ -37,6 +38,8 @@ struct publish_options {
   std::string ndjson;
   std::string csv;
   std::string delimiter;
+  std::string quoting;
+  std::string encoding;
   bool structured = false;
   std::string at;
   std::string delay;
@@ -109,7 +112,8 @@ result<void> check_publish_flags(tools::command command,
   if (!x.file().empty())
     return {};
   for (const std::string flag :
-       {"--id-field", "--type-field", "--subject-field", "--extension-field"})
+       {"--id-field", "--type-field", "--subject-field", "--extension-field",
+        "--encoding"})
     if (command.has(flag))
       return misuse(flag + " needs --ndjson FILE or --csv FILE");
   if (runtime::cloudevents::names_mode(x.recipe.common.content_type))
@@ -134,12 +138,31 @@ void warn_of_ignored_input() {
                  "for one on each line\n";
 }
 
-result<void> load_file(tools::command command, const publish_options& x,
-                       file_import& file) {
-  file_import::options from{x.file(), !x.csv.empty(), {}, x.recipe};
+file_import::options import_options(const publish_options& x) {
+  csv_options csv;
   if (!x.delimiter.empty())
-    from.delimiter = x.delimiter.size() == 1 ? x.delimiter.front() : '\t';
-  EVENTD_TRY(file.load(from));
+    csv.delimiter = x.delimiter.size() == 1 ? x.delimiter.front() : '\t';
+  if (!x.quoting.empty())
+    csv.has_quoting = x.quoting != "none";
+  return {x.file(), x.encoding,
+          x.csv.empty() ? std::nullopt : std::optional{csv}, x.recipe};
+}
+
+/// With another time, the retry of a delayed event would be a new timer.
+void set_time(event_recipe& recipe, const time_wish& when) {
+  auto has_time = [](const auto& all) {
+    return std::ranges::any_of(all,
+                               [](const auto& x) { return x.first == "time"; });
+  };
+  if (when.headers.empty() && !has_time(recipe.common.extensions)
+      && !has_time(recipe.extension_fields))
+    recipe.common.extensions.emplace_back("time",
+                                          to_rfc3339(runtime::wall_ms()));
+}
+
+result<void> check_file(tools::command command, const publish_options& x,
+                        file_import& file) {
+  EVENTD_TRY(file.check());
   if (file.count() == 0)
     std::cerr << "warning: " << tools::shown_path(x.file())
               << " has no events\n";
@@ -168,13 +191,18 @@ result<void> load_file(tools::command command, const publish_options& x,
 result<exit_code> publish_file_if(tools::http_client& server,
                                   const receivers& to, file_import& file,
                                   const publish_condition& condition) {
-  auto events = one_group_of(file.take_new_events());
-  if (events.events.empty())
+  event_group events;
+  EVENTD_TRY(file.each_new_event([&](const file_record& event) -> result<void> {
+    if (events.joined.size() > record_bytes_max)
+      return failure{ec::payload_too_large,
+                     "the file is too large for one conditional publish"};
+    events.add(event.json, event.line);
+    return {};
+  }));
+  if (events.lines.empty())
     return failure{ec::invalid_config,
                    "--if-unchanged-from needs at least one event"};
-  tools::repeat_marker repeats;
-  return publish_if(server, to, EVENTD_TRY(request_for(events, &repeats)),
-                    condition, events);
+  return publish_if(server, to, request_for(events), condition, events);
 }
 
 result<exit_code> publish(const globals& shared, tools::command command,
@@ -192,6 +220,7 @@ result<exit_code> publish(const globals& shared, tools::command command,
   auto when = EVENTD_TRY(time_wish_of(x));
   if (x.replace)
     when.headers.emplace_back("Eventd-Replace", "true");
+  set_time(x.recipe, when);
   auto condition = EVENTD_TRY(condition_of(x));
   auto is_conditional = !condition.position.empty();
   auto server = EVENTD_TRY(client_of(shared));
@@ -204,8 +233,8 @@ result<exit_code> publish(const globals& shared, tools::command command,
         server, to, EVENTD_TRY(request_for(event, x.structured)), condition);
     return publish_one(server, to, event, x.structured, when);
   }
-  file_import file;
-  EVENTD_TRY(load_file(command, x, file));
+  file_import file{import_options(x)};
+  EVENTD_TRY(check_file(command, x, file));
   if (is_conditional)
     return publish_file_if(server, to, file, condition);
   return publish_lines(server, to, file, tools::shown_path(x.file()), when);
@@ -255,6 +284,17 @@ void add_file_flags(tools::command flags, publish_options& x) {
                 "tab of the first row")
     .not_empty()
     .needs("--csv");
+  flags
+    .add_option("--quoting", &x.quoting,
+                "double: quotes enclose values, as in a spreadsheet; none: "
+                "they are data; default: whichever fits the file")
+    .one_of({"double", "none"})
+    .needs("--csv");
+  flags
+    .add_option("--encoding", &x.encoding,
+                "Charset of a file without a byte-order mark, such as "
+                "windows-1252; default: UTF-8")
+    .not_empty();
   auto add_field = [flags](const std::string& name, std::string& field,
                            const std::string& more) {
     flags

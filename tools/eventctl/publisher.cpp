@@ -5,8 +5,8 @@
 
 #include <algorithm>
 #include <iostream>
-#include <memory>
 
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
@@ -170,7 +170,7 @@ exit_code publish_if(tools::http_client& server, const receivers& to,
   print_duplicates(duplicates_in(*answer));
   // Either all events are new, or all are duplicates.
   if (auto first = parse_number(answer->header("Eventd-Offset")))
-    for (size_t i = 0; i < std::max<size_t>(events.events.size(), 1); ++i)
+    for (size_t i = 0; i < std::max<size_t>(events.lines.size(), 1); ++i)
       std::cout << *first + i << '\n';
   return exit_code::ok;
 }
@@ -200,45 +200,44 @@ exit_code publish_lines(tools::http_client& server, receivers& to,
                                      &tools::header_list::value_type::first);
   if (replaces == 0)
     file.skip_stored(server, to);
-  uint64_t duplicates = file.count();
-  auto events = file.take_new_events();
-  duplicates -= events.size();
-  bool some = false;
-  auto repeats = std::make_unique<tools::repeat_marker>();
-  for (auto& group : groups_of(events)) {
-    auto send = [&] {
-      auto request = request_for(group, repeats.get());
-      return request ? send_events(server, to, std::move(*request), when)
-                     : request.error();
-    };
-    auto answer = send();
-    if (!answer && repeats && tools::refuses_copy_mark(answer.error())) {
-      std::cerr
-        << "warning: " << tools::one_line(in_file(answer.error(), group))
-        << "; the server may be older than 0.13. From here on, copies lose "
-           "their line breaks, and events with the same id are dropped\n";
-      repeats = nullptr;
-      answer = send();
-    }
-    if (!answer) {
-      print_duplicates(duplicates);
-      auto why = in_file(answer.error(), group);
-      // An engine may have stored a part of the batch before it went away.
-      std::cerr << "error: " << name << ": " << tools::one_line(why)
-                << (is_retryable(why) || why == ec::outcome_unknown
-                      ? "; nothing was confirmed"
-                      : "; nothing was stored")
-                << " from line " << group.lines.front() << " on\n";
-      return some ? exit_code::partial : tools::exit_code_of(answer.error());
-    }
-    some = true;
+  uint64_t duplicates = 0;
+  auto code = exit_code::ok;
+  auto has_sent = false;
+  event_group group;
+  auto send = [&]() -> result<void> {
+    auto answer = send_events(server, to, request_for(group), when);
+    if (!answer)
+      return in_file(answer.error(), group);
+    has_sent = true;
     duplicates += duplicates_in(*answer);
     print_offsets(*answer);
     if (was_sent_early(*answer, when))
-      return exit_code::error;
-  }
-  print_duplicates(duplicates);
-  return exit_code::ok;
+      code = exit_code::error;
+    group = {};
+    return code == exit_code::ok ? result<void>{}
+                                 : failure{ec::invalid_request};
+  };
+  auto done
+    = file.each_new_event([&](const file_record& event) -> result<void> {
+        if (!group.has_room_for(event.json))
+          EVENTD_TRY(send());
+        group.add(event.json, event.line);
+        return {};
+      });
+  if (done && !group.lines.empty())
+    done = send();
+  print_duplicates(duplicates + file.skipped());
+  if (done || code != exit_code::ok)
+    return code;
+  const auto& why = done.error();
+  // An engine may have stored a part of the batch before it went away.
+  std::cerr << "error: " << name << ": " << tools::one_line(why)
+            << (is_retryable(why) || why == ec::outcome_unknown
+                  ? "; nothing was confirmed"
+                  : "; nothing was stored")
+            << " from line " << (group.lines.empty() ? 1 : group.lines.front())
+            << " on\n";
+  return has_sent ? exit_code::partial : tools::exit_code_of(why);
 }
 
 } // namespace eventd::eventctl

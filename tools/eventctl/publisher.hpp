@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tools/client/exit_code.hpp"
+#include "tools/eventctl/batches.hpp"
 #include "tools/eventctl/file_import.hpp"
 
 /// Sends the events of `publish`, and prints their offsets or the error.

@@ -54,7 +54,9 @@ result<void> visit_line(std::string_view line, bool is_exact,
     return visitor.on_progress ? visitor.on_progress(*progress)
                                : result<void>{};
   buffer.clear();
-  auto marks = EVENTD_TRY(tools::append_unmarked(buffer, line, !is_exact));
+  auto marks = EVENTD_TRY(tools::append_unmarked(
+    buffer, line,
+    {.for_old_server = !is_exact, .keeps_time = visitor.keeps_time}));
   auto offset = marks.offset;
   if (!offset)
     return failure{ec::invalid_event, "an event has no eventdoffset"};

@@ -84,6 +84,7 @@ struct event_visitor {
   std::function<result<void>(const stored_event&)> on_event;
   std::function<result<void>(const runtime::search_progress&)> on_progress = {};
   tools::repeat_marker* repeats = nullptr;
+  bool keeps_time = false; ///< As in `tools::copy_options`.
 };
 
 /// Visits one event or progress line.

@@ -158,7 +158,7 @@ private:
     };
     auto show = [this](const auto&) { return tell(); };
     EVENTD_TRY(pass(/*is_retry=*/true, [&] {
-      return for_each_event(source_, {visit, show, repeats()});
+      return for_each_event(source_, {visit, show, repeats(), keeps_time()});
     }));
     for (const auto& gone : unseen)
       token_.done.failures += missing.erase(gone);
@@ -178,7 +178,7 @@ private:
       *next = std::max(*next, progress.next);
       return tell();
     };
-    event_visitor lines{visit, note, repeats()};
+    event_visitor lines{visit, note, repeats(), keeps_time()};
     auto enter = [&](open_span& at) {
       if (std::exchange(next, &at.next) != &at.next)
         log_ = {at.span.partition, at.span.epoch};
@@ -215,6 +215,9 @@ private:
       *total_ -= std::min(*total_, to - from);
     holes_ += from < to ? to - from : 0;
   }
+
+  /// A sink gets the events as a subscriber does. A copy outlives its log.
+  bool keeps_time() const { return !plan_.what.sink; }
 
   result<void> send(stored_event x) {
     // A file takes events too fast to look at the clock for each.

@@ -64,10 +64,10 @@ it('a filter says which events of a Broker conflict', async (at) => {
     `publish broker/b --subject müller --data 1 --if-unchanged-from ${position} --conflict-filter`, [filter]);
   has(await publish('subject=müller'), { code: 0 });
   has(await publish('subject=meier'), { code: 0, err: '' });
-  has(await publish('subject = meier'), { code: 0, err: /warning: .*meier/ });
+  has(await publish('subject = meier'), { code: 4, err: /has no meier/ });
   const { err } = has(await publish('subject IN (\'meier\', \'müller\')'), { code: 9, err: /offset 0 / });
   has(await run(eventctl(at), /eventctl (.*)/.exec(err)[1]), { code: 0, out: /müller/ });
-  has(await publish('subject=m*'), { code: 2, err: /--conflict-filter "subject LIKE/ });
+  has(await publish('subject=m*'), { code: 2, err: /write "subject LIKE.*--conflict-filter|--conflict-filter.*subject LIKE/ });
 });
 
 it('a file is stored whole or not at all', async (at) => {
@@ -75,7 +75,7 @@ it('a file is stored whole or not at all', async (at) => {
   const { position } = await read(at, 'c');
   const publish = (list, from = position) => runWith({ input: lines(list) }, eventctl(at), `publish c --ndjson - --if-unchanged-from ${from}`);
   has(await publish(events(1001)), { code: 4, err: /nothing was stored/ });
-  has(await publish([event(0), event(1, { source: '' })]), { code: 4, err: /line 2: .*nothing was stored/ });
+  has(await publish([event(0), event(1, { source: '' })]), { code: 4, err: /line 2: .*source/ });
   has(await publish([]), { code: 2, err: /at least one event/ });
   // Without a condition, these would be two batches.
   const stored = { code: 0, out: lines(range(600)) };

@@ -76,8 +76,8 @@ it('stores nothing twice when an import is repeated after the dedup window', asy
   await s.createChannel('c', { 'dedup-window': '0s' });
   const csv = (n) => `\ufeffNo;Sum\r\n${range(n).map((i) => `o'${i};1,50\r\n`).join('')};\r\n`;
   const line = '--csv - --type t --id-field No';
-  has(await publish(s, csv(600), line), { code: 0, err: 'note: the columns are No, Sum\n' });
-  has(await publish(s, `${csv(601)}o'600;1,50`, line), { code: 0, out: '600\n', err: /Sum\n601 stored before/ });
+  has(await publish(s, csv(600), line), { code: 0, err: 'note: the columns are No, Sum\nnote: skipped 1 row(s) without any value\n' });
+  has(await publish(s, `${csv(601)}o'600;1,50`, line), { code: 0, out: '600\n', err: /value\n601 stored before/ });
   has(await publish(s, "No;Sum\no'7;2", line), { code: 0, out: '', err: /1 record\(s\) differ .* line 2/ });
   const all = has(await stored(s), { length: 601, 0: { data: { No: "o'0", Sum: '1,50' } } });
   assert.equal(new Set(pluck(all, 'id')).size, 601);

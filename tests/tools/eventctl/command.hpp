@@ -12,9 +12,12 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include <unistd.h>
+
 #include "tests/tools/fake_server.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/eventctl/commands.hpp"
+#include "tools/eventctl/text_input.hpp"
 
 /// Runs commands of eventctl in the test's process.
 namespace eventd::tests {
@@ -57,6 +60,11 @@ inline command_outcome run_command(const std::string& server,
   for (const auto& word : words)
     argv.push_back(word.c_str());
   redirected in{std::cin, input};
+  // An import reads the descriptor.
+  auto file = eventctl::scratch_file(/*is_in_memory=*/true).value();
+  if (::pwrite(file.fd(), input.data(), input.size(), 0) != std::ssize(input)
+      || ::dup2(file.fd(), STDIN_FILENO) < 0)
+    return {tools::exit_code::error, "", "cannot replace stdin"};
   redirected out{std::cout};
   redirected err{std::cerr};
   auto code = tools::run_program(

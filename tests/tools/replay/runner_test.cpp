@@ -37,7 +37,7 @@ std::string bare(uint64_t n) {
   return R"({"specversion":"1.0","id":")" + id
          + R"(","source":"/s","type":"t","datacontenttype":"application/json",)"
            R"("data":{"n": )"
-         + id + "}}\n";
+         + id + R"(},"time":"2026-01-31T12:00:00Z"})" + '\n';
 }
 
 std::string events(uint64_t from, uint64_t end) {
