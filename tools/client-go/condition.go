@@ -5,7 +5,6 @@ package eventd
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -39,12 +38,15 @@ type History struct {
 	// Condition holds until the same read would find a newer event.
 	Condition Condition
 	// Removed is at least the number of events, of any subject, that retention
-	// has removed. Unless it is 0, the oldest Events may be missing.
+	// has removed. It is 0 unless From is "earliest".
 	Removed int64
 }
 
 // History returns the events that Read would find, and the condition for a
 // PublishIf that depends on them. The channel must have a single partition.
+//
+// It returns a *Gap if retention has removed the channel's start, unless From is
+// set, and ErrFilter if the filter fails on an event.
 func (c *Client) History(
 	ctx context.Context, channel string, options ReadOptions,
 ) (History, error) {
@@ -53,13 +55,17 @@ func (c *Client) History(
 		return History{}, err
 	}
 	var h History
-	query := url.Values{}
+	query := startOf(options.From)
+	r.mustBeWhole = true
 	h.Removed, err = r.read(ctx, query, func(e Event) error {
 		h.Events = append(h.Events, e)
 		return nil
 	})
 	if err != nil {
 		return History{}, err
+	}
+	if h.Removed > 0 && options.From != "earliest" {
+		return History{}, &Gap{channel, 0, "trimmed"}
 	}
 	// A later page may have events that were published during the first.
 	if extra := len(h.Events) - options.Last; options.Last > 0 && extra > 0 {
@@ -68,6 +74,15 @@ func (c *Client) History(
 	h.Condition = Condition{query.Get("epoch") + ":" + query.Get("from"), r.filter}
 	setDefault(&h.Condition.Filter, "TRUE")
 	return h, nil
+}
+
+func startOf(from string) url.Values {
+	if epoch, offset, _ := strings.Cut(from, ":"); offset != "" &&
+		strings.Trim(epoch, "0123456789") == "" {
+		return url.Values{"epoch": {epoch}, "from": {offset}}
+	}
+	setDefault(&from, "earliest")
+	return url.Values{"from": {from}}
 }
 
 // PublishIf is Publish, but stores the events only if the condition holds.
@@ -88,16 +103,4 @@ func (c *Client) PublishIf(
 		header.Set(conflictFilterHeader, condition.Filter)
 	}
 	return c.publish(ctx, channel, header, events)
-}
-
-// explainOldNode replaces the error of a node that does not know the headers of
-// a condition.
-func explainOldNode(a answer, err error) error {
-	var p struct{ Field string }
-	if errors.Is(err, &Error{Name: "invalid_event"}) && a.decode(&p) == nil &&
-		(p.Field == unchangedFromHeader || p.Field == conflictFilterHeader) {
-		return &Error{Name: "too_old", Status: 501, Err: err,
-			Detail: "the node is too old for a conditional publish"}
-	}
-	return err
 }

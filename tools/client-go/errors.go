@@ -59,7 +59,7 @@ var (
 )
 
 // OnError gets each of these at most once from a Read or Follow, which goes on.
-// So it does from History and PublishIf.
+// So it does from PublishIf and History, but that fails if it would lack events.
 var (
 	// ErrFilter means that the filter has failed on events, which are left out.
 	ErrFilter = &Error{Name: "filter-error"}

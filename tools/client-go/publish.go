@@ -26,8 +26,8 @@ type Receipt struct {
 }
 
 // Publish stores events in a channel, in one request, and returns when they are
-// durable. An event without an ID gets a random one, and one without a Source
-// gets "/eventd-go".
+// durable. An event without an ID gets a random one, one without a Source gets
+// "/eventd-go", and one without a Time gets the current time.
 //
 // After a failure it sends the same events again, until the deadline of ctx
 // (10 s by default, a minute at most). The channel drops those whose source and
@@ -50,7 +50,12 @@ func (c *Client) publish(
 		name = plural + "/" + name
 	}
 	body := []byte{'['}
+	// With another time, the retry of a delayed event would be a new timer.
+	isDelayed := header.Get(deliverAtHeader)+header.Get("Eventd-Delay") != ""
 	for i, e := range events {
+		if e.Time.IsZero() && !isDelayed && e.Extensions["eventdtime"] == nil {
+			e.Time = time.Now().UTC()
+		}
 		text, err := e.outgoing()
 		if err != nil {
 			return Receipt{}, err
@@ -66,7 +71,7 @@ func (c *Client) publish(
 		header: header,
 	})
 	if err != nil {
-		return Receipt{}, explainOldNode(a, err)
+		return Receipt{}, err
 	}
 	c.newOmissions(channel).noteHeader(a.header, false)
 	var made Receipt

@@ -25,6 +25,10 @@ type ReadOptions struct {
 	Filter string
 	// Last selects only the newest matches of each partition, up to 10 000.
 	Last int
+	// From is only for History. It is the UnchangedFrom of an earlier History, to
+	// get only the later events. Or it is "earliest", to accept a channel whose
+	// start retention has removed.
+	From string
 }
 
 // Read calls each for the stored events of a channel, from the earliest to the
@@ -43,6 +47,9 @@ func (c *Client) Read(
 	}
 	if each == nil {
 		return invalid("Read needs a function for the events")
+	}
+	if options.From != "" {
+		return invalid("From is only for History")
 	}
 	ranges, err := r.ranges(ctx)
 	if err == nil && r.last != 0 && ranges[0].Get("partition") == "sealed" {
@@ -118,12 +125,13 @@ type reader struct {
 	channel, path, filter string
 	last                  int
 	omissions             omissions
+	mustBeWhole           bool
 }
 
 func (c *Client) newReader(channel string, o ReadOptions) (reader, error) {
 	path, err := c.apiPath(channel, "channels")
 	return reader{c, channel, path + "/events?", o.wholeFilter(), o.Last,
-		c.newOmissions(channel)}, err
+		c.newOmissions(channel), false}, err
 }
 
 func (r reader) get(ctx context.Context, query url.Values) (answer, error) {
@@ -250,6 +258,12 @@ func (r reader) page(
 	}
 	if failure := a.decode(&events); failure != nil {
 		return nil, nil, failure
+	}
+	// A name may be absent only because no such event was published yet.
+	if r.mustBeWhole && a.header.Get("Eventd-Filter-Errors") != "" &&
+		a.header.Get("Eventd-Filter-Absent") == "" {
+		return nil, nil, &Error{Name: ErrFilter.Name, Status: 400,
+			Detail: a.header.Get("Eventd-Filter-Error")}
 	}
 	r.omissions.noteHeader(a.header, false)
 	return events, a.header, nil

@@ -19,8 +19,8 @@ export interface Options {
   token?: string | (() => string | Promise<string>);
   /**
    * How you get integers beyond `Number.MAX_SAFE_INTEGER`, of either sign, in
-   * events, calls, answers and `meta`. By default, they are rounded to a
-   * number. An integer of more than 1 000 characters is a string in both modes.
+   * events, calls, answers and `meta`. The default is 'bigint'. An
+   * integer of more than 1 000 characters is a string in both modes.
    */
   largeIntegers?: 'bigint' | 'string';
   /** The longest pause between two attempts; 5 000 by default. */
@@ -53,7 +53,7 @@ export interface Client {
   publishIf(channel: string, condition: Condition, event: NewEvent | NewEvent[],
     options?: RequestOptions): Promise<Published & { offset: number }>;
   /** Resolves with the events of a `read`, and a condition for `publishIf`. */
-  history(channel: string, options?: ReadOptions): Promise<History>;
+  history(channel: string, options?: HistoryOptions): Promise<History>;
   /**
    * Yields the events that are stored when the iteration begins, the earliest
    * first. It throws an error with the status 410 if retention overtakes it, or
@@ -164,6 +164,14 @@ export interface ReadOptions extends RequestOptions {
   filter?: string;
   /** Selects only the newest matches of each partition, up to 10 000. */
   last?: number;
+}
+
+export interface HistoryOptions extends ReadOptions {
+  /**
+   * The `unchangedFrom` of an earlier history, to get only the later events.
+   * Or 'earliest', to accept a channel whose start retention has removed.
+   */
+  from?: string;
 }
 
 export interface History {

@@ -29,6 +29,7 @@ type command struct {
 	DeliverAt                               *time.Time
 	Holder, Replace, Hold                   bool
 	Source, Subject, Filter, UnchangedFrom  string
+	From                                    string
 	Subjects                                []string
 	Retry                                   *int
 	Attributes                              map[string]any
@@ -166,7 +167,8 @@ func (c command) selection() eventd.ReadOptions {
 			filter += " AND (" + c.Filter + ")"
 		}
 	}
-	return eventd.ReadOptions{Subject: c.Subject, Filter: filter, Last: c.Last}
+	return eventd.ReadOptions{Subject: c.Subject, Filter: filter, Last: c.Last,
+		From: c.From}
 }
 
 func history(

@@ -18,6 +18,7 @@ const client = connect(urls, {
   onStatus: (...status) => console.error(...status),
 });
 
+const selection = (subject, options) => ({ ...subject && { subject }, ...options });
 const print = (line) => console.log(JSON.stringify(line));
 
 function die(error) {
@@ -74,7 +75,7 @@ const commands = {
   },
   async read({ channel, subjects, hold, ...options }) {
     const ids = [];
-    for await (const x of client.read(fullName(channel), { subject: subjects, ...options })) {
+    for await (const x of client.read(fullName(channel), selection(subjects, options))) {
       if (ids.push(x.id) === 1 && hold) {
         print({ reading: x.id });
         await released;
@@ -83,7 +84,7 @@ const commands = {
     return ids;
   },
   async history({ channel, subjects, ...options }) {
-    const { events, condition, removed } = await client.history(fullName(channel), { subject: subjects, ...options });
+    const { events, condition, removed } = await client.history(fullName(channel), selection(subjects, options));
     return { ids: events.map((x) => x.id), ...condition, removed };
   },
   append: ({ channel, subjects, ...condition }) =>

@@ -49,9 +49,11 @@ def publish_of(client: Any, command: Command) -> Any:
 
 
 def read_of(method: Any, command: Command) -> Any:
+    start = {"start": command["from"]} if "from" in command else {}
     return method(command["channel"],
-                  subject=command.get("subjects", command.get("subject")),
-                  filter=command.get("filter"), last=command.get("last"))
+                  subject=command.get("subjects", command.get("subject", ...)),
+                  filter=command.get("filter"), last=command.get("last"),
+                  **start)
 
 
 def history_of(history: eventd.History) -> Command:

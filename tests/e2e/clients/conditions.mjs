@@ -58,8 +58,12 @@ async function conflictsAreNamed(trial) {
   has(await append({ unchangedFrom: `9${unchangedFrom}` }, 'a'), { error: 'epoch_mismatch' });
   has(await history(), now);
   assert.doesNotMatch(trial.caller.log, /h: /);
-  has(await append({ ...now, filter: 'eventdoffset > 3' }, 'a'), fine);
-  await until(() => trial.caller.log, /h: .*eventdoffset/);
+  for (const [filter, message] of [['eventdoffset > 3', /leave it out/], ["data.acount = 'a'", /has no data.acount/]])
+    has(await append({ ...now, filter }, 'a'), { error: 'invalid_request', message });
+  has(await append({ ...now, filter: "NOT type = 'a' OR TRY(TRUE)" }, 'a'), { error: 'invalid_request' });
+  has(await append({ ...now, filter: "type LIKE 'a*'" }, 'a'), fine);
+  await until(() => trial.caller.log, /h: .*star/);
+  has(await trial.at.get('channels/h/events?last=1'), [{ time: (x) => Math.abs(Date.parse(x) - Date.now()) < 600_000 }]);
 }
 
 async function reusedIdIsReported({ at, caller }) {
@@ -93,7 +97,19 @@ async function newestAreRead(trial) {
   const short = await newChannel(trial, 'short', { 'retention-events': 2 });
   for (const from of [0, 2])
     await at.publish(events(2, from), 'short');
-  await until(() => short.history(), { ids: ids(2, 2), removed: 2 });
+  const rest = await until(() => short.history({ from: 'earliest' }), { ids: ids(2, 2), removed: 2 });
+  const epoch = rest.unchangedFrom.split(':')[0];
+  for (const options of [{}, { subject: 'none' }, { last: 3 }, { from: `${epoch}:1` }])
+    has(await caller.ask('history', { channel: 'short', ...options }), { error: /trimmed/ });
+  has(await caller.ask('history', { channel: 'short', from: `9${epoch}:3` }), { error: /epoch/ });
+  has(await short.history({ last: 1 }), { ids: ['3'] });
+  has(await short.history({ from: `${epoch}:3` }), { ids: ['3'], unchangedFrom: rest.unchangedFrom });
+  has(await short.history({ from: rest.unchangedFrom }), { ids: [], unchangedFrom: rest.unchangedFrom });
+
+  // A field that no event has yet does not keep the first one from being written.
+  has(await short.history({ from: 'earliest', filter: 'data.soon = 1' }), { ids: [] });
+  for (const filter of ['type > 1', 'eventdoffset > 1'])
+    has(await caller.ask('history', { channel: 'long', filter }), { error: 'filter-error' });
 }
 
 /** Each event takes 1 from an account that began with `funds`. Returns how many this writer has stored. */
@@ -151,23 +167,21 @@ async function pass(response, forward) {
 
 const loseAnswer = (response, forward) => forward().then(() => response.destroy());
 
-/** All releases up to 0.13 answer like this. */
-function refuseAsOld(response, _, { rawHeaders }) {
-  const field = rawHeaders.find((x) => /^eventd-(if|conflict)/i.test(x));
-  response.writeHead(400, { 'content-type': 'application/problem+json' }).end(JSON.stringify({
-    type: '/errors/invalid_event', status: 400, field, detail: `header '${field}' begins with 'eventd': only the server sets it` }));
+function refuse(response) {
+  response.writeHead(403, { 'content-type': 'application/problem+json' })
+    .end(JSON.stringify({ type: '/errors/forbidden', status: 403, detail: 'no' }));
 }
 
 async function retriesAreStoredOnce(trial, node) {
   const { history } = await newChannel(trial, 'lost', { 'dedup-window': 'PT0S' });
   const { append, requests } = await startScript(trial, node,
-    loseAnswer, pass, loseAnswer, pass, refuseAsOld, loseAnswer, refuseAsOld);
+    loseAnswer, pass, loseAnswer, pass, refuse, loseAnswer, refuse);
   const empty = await history({ subject: 'a' });
   has(await append(empty, 'a', 'a'), { data: { offset: 0, count: 0, duplicates: 2 } });
   assert.deepEqual(requests[1], requests[0]);
   has(await append(empty, 'a'), conflictAt(0));
   const seen = has(await history(), { ids: { length: 2 } });
-  has(await append(seen, 'a'), { error: 'too_old', message: /too old/ });
+  has(await append(seen, 'a'), { error: 'forbidden' });
   has(await append(seen, 'a'), { error: 'outcome-unknown' });
   has(await history(), { ids: { length: 3 } });
 }

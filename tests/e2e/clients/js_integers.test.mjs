@@ -14,7 +14,7 @@ import { channelRef, onOneNode } from '../support/scene.mjs';
 
 const digits = '820982911946154508';
 const id = BigInt(digits);
-const modes = [[undefined, Number], ['bigint', BigInt], ['string', String]];
+const modes = [[undefined, BigInt], ['bigint', BigInt], ['string', String]];
 const exactly = (text) => parse(text, { largeIntegers: 'bigint' });
 
 test('only integers outside the safe range are converted', () => {
@@ -30,7 +30,7 @@ test('only integers outside the safe range are converted', () => {
       [`{"__proto__":${digits},"a":{"__proto__":[${digits}]}}`,
         { ['__proto__']: as(digits), a: { ['__proto__']: [as(digits)] } }],
       ['9'.repeat(1000), as('9'.repeat(1000))],
-      ['9'.repeat(1001), largeIntegers && '9'.repeat(1001)],
+      ['9'.repeat(1001), '9'.repeat(1001)],
     ])
       assert.deepEqual(parse(text, { largeIntegers }), wanted ?? JSON.parse(text), text);
     for (const text of [`{${digits}:1}`, `0${digits}`, `["${digits}`])
@@ -76,7 +76,7 @@ for (const [largeIntegers, as] of modes) {
   const got = { id: as(digits), list: [as(`-${digits}`), 7, 0.5], text: digits };
 
   for (const poll of [false, true]) {
-    const how = `as ${as.name}, over ${poll ? 'HTTP' : 'a WebSocket'}`;
+    const how = `with ${largeIntegers}, over ${poll ? 'HTTP' : 'a WebSocket'}`;
     const start = (at) => startClient(at.t, at.node.url, { largeIntegers, poll });
 
     it(`events have them ${how}`, async (at) => {

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-import { becomes, startClient, startOlderNode, startProxy } from '../support/client_tools.mjs';
+import { becomes, startClient, startProxy } from '../support/client_tools.mjs';
 import { freePort, patientServer } from '../support/fixture.mjs';
 import { has, range, sorted, until } from '../support/inbox.mjs';
 import { channelRef, events, onOneNode } from '../support/scene.mjs';
@@ -185,16 +185,6 @@ it('a poller asks again as soon as a handler is free', async (at) => {
   polling(at).join(at.group,
     { credit: 1, leaseMs: 600_000, onEvent: (x) => sleep(30).then(() => seen.push(Number(x.id))) });
   await becomes(() => sorted(seen), range(10));
-});
-
-it('a poller works with a node that does not know the numbers of free handlers', async (at) => {
-  await at.createChannel();
-  await at.share();
-  await at.publish(events(3));
-  const seen = [];
-  const client = polling(at, await startOlderNode(at.t, at.node));
-  client.join(at.group, { credit: 1, onEvent: (x) => seen.push(x.id) });
-  await becomes(() => [seen.sort(), client.errors], [['0', '1', '2'], []]);
 });
 
 it('lost answers lose no event, and repeat no call', async (at) => {

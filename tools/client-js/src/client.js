@@ -6,11 +6,9 @@
 import { publishIf } from './condition.js';
 import { declare } from './declare.js';
 import { subscribe, watch } from './follow.js';
-import {
-  about, checkDelayed, checkReplaced, scheduled, whenOf,
-} from './later.js';
+import { about, checkDelayed, scheduled, whenOf } from './later.js';
 import { join } from './member.js';
-import { complete } from './messages.js';
+import { complete, completeNow, ofRequest, only } from './messages.js';
 import { history, read } from './read.js';
 import { Request } from './request.js';
 import { Session } from './session.js';
@@ -19,6 +17,7 @@ export { EventdError } from './messages.js';
 
 /** @type {typeof import('../types.js').connect} */
 export function connect(urls, options = {}) {
+  only(options, 'WebSocket poll token largeIntegers retryMsMax onStatus onError');
   const session = new Session([urls].flat(), options);
   /** @type {(group: string, data: unknown, options?: any) => Promise<any>} */
   const call = async (group, data, options = {}) => {
@@ -29,16 +28,16 @@ export function connect(urls, options = {}) {
   return {
     declare: (...values) => declare(session, ...values),
     async publish(channel, given, options) {
-      const event = Array.isArray(given)
-        ? given.map(complete) : complete(given);
+      only(options, `${ofRequest} deliverAt delayMs replace`);
       const when = whenOf(options);
+      // With another time, the retry of a delayed event would be a new timer.
+      const fill = Object.keys(when)[0] ? complete : completeNow;
+      const event = Array.isArray(given) ? given.map(fill) : fill(given);
       const isAhead = when.delayMs > 0 || when.deliverAt > Date.now();
       if (options?.replace)
         when.replace = true;
       const message = { op: 'publish', channel, event, ...when };
       const answer = new Request(session.admit(), message, options).answer;
-      if (when.replace)
-        checkReplaced(await answer);
       return isAhead ? checkDelayed(await answer) : answer;
     },
     publishIf: (...values) => publishIf(session, ...values),

@@ -7,7 +7,7 @@
 import { batchHeaders, publishedOf } from './http.js';
 import { stringify } from './json.js';
 import {
-  EventdError, complete, mistake, outcomeUnknown, ownHeader, problem,
+  EventdError, completeNow, mistake, ofRequest, only, outcomeUnknown, ownHeader,
 } from './messages.js';
 import { partsOf, pathOf } from './nodes.js';
 import { omissionsOf } from './omissions.js';
@@ -25,12 +25,14 @@ export async function publishIf(session, channel, condition, events, options) {
   const { unchangedFrom, filter } = condition ?? {};
   if (!/^\d+:\d+$/.test(unchangedFrom))
     throw mistake('unchangedFrom must be EPOCH:OFFSET');
+  only(condition, 'unchangedFrom filter');
+  only(options, ofRequest);
   // `fetch` sends one byte for each character, and eventd expects UTF-8.
   const bytes = unescape(encodeURIComponent(filter ?? ''));
   if (/[^\t -~\x80-\xff]/.test(bytes))
     throw mistake('a condition must be one line of text');
   const outcome = await repeat(session, pathOf(...partsOf(channel)), {
-    body: stringify([events].flat().map(complete)),
+    body: stringify([events].flat().map(completeNow)),
     more: { ...batchHeaders, 'eventd-if-unchanged-from': unchangedFrom,
       ...bytes && { 'eventd-conflict-filter': bytes } },
   }, options);
@@ -44,7 +46,5 @@ export async function publishIf(session, channel, condition, events, options) {
   // but another refusal says nothing about that attempt.
   if (isRepeat && error.status !== 412)
     throw outcomeUnknown(error.detail);
-  if (/invalid_event/.test(error.type) && /^eventd-[ic]/.test(error.field))
-    throw problem(501, 'too_old', 'the node is too old for a condition');
   throw new EventdError(error);
 }

@@ -9,7 +9,7 @@
 import { now } from './connection.js';
 import { timeoutMsMax } from './drain.js';
 import {
-  assign, causedBy, complete, failureOf, handlerError, jsonOf, min, noGenerator,
+  assign, causedBy, complete, failureOf, handlerError, min, noGenerator,
   problem,
 } from './messages.js';
 import { Request } from './request.js';
@@ -32,10 +32,6 @@ const busyMsMax = 60_000;
  * @property {number} [doneAt] When the handler has succeeded.
  * @property {object} [reply]
  */
-
-/** Older servers send no `job`. @param {Message} x */
-const keyOf = (x) => x.job ?? jsonOf(
-  [x.subscription, x.epoch, x.offset, x.attempt, x.event.source, x.event.id]);
 
 /** @param {Job} job */
 function abort(job) {
@@ -85,7 +81,7 @@ export class Deliveries {
 
   /** @param {Message} message */
   async take(message) {
-    const key = keyOf(message);
+    const key = message.job;
     // A poller has set the deadline on our own clock.
     const until = message.deadline ?? endOf(message);
     if (until <= now())

@@ -7,7 +7,7 @@
 /** @import { Kind } from './stream.js' */
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */
-import { mistake, noGenerator, problem } from './messages.js';
+import { mistake, noGenerator, only, problem } from './messages.js';
 import { omissionsOf } from './omissions.js';
 import { Stream } from './stream.js';
 
@@ -137,7 +137,9 @@ export function subscribe(session, channel, onEvent, options = {}) {
  * @param {Function} onChange
  * @param {WatchOptions} options
  */
-export function watch(session, group, onChange, { onGap, onEnd } = {}) {
+export function watch(session, group, onChange, options = {}) {
+  const { onGap, onEnd } = options;
+  only(options, 'onGap onEnd');
   check(onChange);
   const members = new Map();
   /** @type {number | undefined} */

@@ -30,10 +30,10 @@ function quoteLargeIntegers(text) {
  * Like `JSON.parse`, but returns large integers as `largeIntegers` says.
  * @type {(text: string, options: Options) => any}
  */
-export function parse(text, { largeIntegers }) {
+export function parse(text, { largeIntegers = 'bigint' }) {
   const rounded = JSON.parse(text);
   // Every integer with fewer digits is safe.
-  if (!largeIntegers || !/\d{16}/.test(text))
+  if (!/\d{16}/.test(text))
     return rounded;
   const root = [JSON.parse(quoteLargeIntegers(text))];
   // A large integer is a number in one tree and a string in the other, so it

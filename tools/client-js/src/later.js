@@ -7,7 +7,8 @@
 /** @import { Session } from './session.js' */
 /** @import { PublishOptions, RequestOptions } from '../types.js' */
 import {
-  EventdError, checked, jsonOf, mistake, outcomeUnknown, ownSource, problem,
+  EventdError, checked, jsonOf, mistake, ofRequest, only, outcomeUnknown,
+  ownSource, problem,
 } from './messages.js';
 import { channelPath } from './nodes.js';
 import { repeat } from './repeat.js';
@@ -47,12 +48,6 @@ export function checkDelayed(published) {
   return published;
 }
 
-/** An older node ignores `replace` on a WebSocket. @param {any} published */
-export function checkReplaced({ replaced, duplicates }) {
-  if (replaced === undefined && duplicates)
-    throw problem(501, 'not_replaced', 'the node is too old to replace events');
-}
-
 /** @param {any} item */
 const withTime = (item) => ({ ...item, deliverAt: Date.parse(item.deliverAt) });
 
@@ -62,6 +57,7 @@ const withTime = (item) => ({ ...item, deliverAt: Date.parse(item.deliverAt) });
  * @param {RequestOptions} [options]
  */
 export async function* scheduled(session, channel, options) {
+  only(options, ofRequest);
   for (let query = {}; query;) {
     const path = channelPath(channel, 'scheduled', query);
     const { json } = checked(
@@ -87,6 +83,7 @@ const doesNotWait = (x) => x.field === 'id' && [404, 409].includes(x.status)
  * @param {RequestOptions} [options]
  */
 export async function about(session, method, route, channel, event, options) {
+  only(options, ofRequest);
   const { id, source = ownSource } = event;
   if (typeof id !== 'string')
     throw mistake('name the event with an object that has its id');

@@ -41,6 +41,20 @@ export const outcomeUnknown = (detail) =>
 export const mistake = (text) => new TypeError(text);
 
 /**
+ * Throws if an option has none of these names. It may be a misspelt one.
+ * @type {(options: object | undefined, names: string) => void}
+ */
+export function only(options, names) {
+  for (const name of Object.keys(options ?? {})) {
+    if (!names.split(' ').includes(name))
+      throw mistake(`${name} is no option`);
+  }
+}
+
+/** The names of `RequestOptions`. */
+export const ofRequest = 'timeoutMs signal';
+
+/**
  * Returns the outcome of an HTTP request, or throws its error.
  * @type {<T extends { error?: Message }>(outcome: T) => T}
  */
@@ -130,6 +144,16 @@ export const complete = (event) => ({
   id: newId(),
   source: ownSource,
   ...plain(event),
+});
+
+/**
+ * The same, with the current time. An event that has a `specversion` was
+ * created elsewhere, and stays as it is.
+ * @param {any} event
+ */
+export const completeNow = (event) => ({
+  ...!event?.specversion && { time: new Date().toJSON() },
+  ...complete(event),
 });
 
 /**

@@ -44,8 +44,6 @@ export class Poller {
   #settings;
   /** @type {Load} */
   #load;
-  /** The node does not know `events`, `calls` and `busy`. */
-  #isOldNode = false;
   #leaseMs;
   #lease = '';
   /** How long a take waits, and how much later its answer may be. */
@@ -142,10 +140,6 @@ export class Poller {
       if (!taken)
         continue;
       const { error, json, sentAt, waitMs } = taken;
-      if (error?.status === 400 && !this.#isOldNode) {
-        this.#isOldNode = true;
-        continue;
-      }
       if (error)
         return error;
       isFirst = false;
@@ -156,7 +150,6 @@ export class Poller {
       // The answer may have waited for us while the process was paused.
       const givenAt = min(now(), sentAt + waitMs + this.#quarterMs);
       for (const item of json.items ?? []) {
-        this.#isOldNode &&= !item.job;
         this.#tell('timeoutMs' in item
           ? { ...item, deadline: givenAt + item.timeoutMs } : item);
       }
@@ -181,12 +174,11 @@ export class Poller {
       sentAt = now();
       const [events, calls, busy] = [load.events(), load.calls(), load.busy()];
       load.watch(() => {
-        isStale ||= !this.#isOldNode
-          && !!(!events && load.events() || !calls && load.calls());
+        isStale ||= !!(!events && load.events() || !calls && load.calls());
         if (isStale)
           resolve();
       });
-      const room = this.#isOldNode ? '' : `&events=${events}&calls=${calls}`
+      const room = `&events=${events}&calls=${calls}`
         + (busy.length ? `&busy=${busy}` : '');
       const query = new URLSearchParams(
         { max: '1024', wait: `${waitMs / 1000}`, lease: this.#lease, after });

@@ -7,7 +7,9 @@
 /** @import { Session } from './session.js' */
 /** @import { ReadOptions } from '../types.js' */
 import { sleep } from './connection.js';
-import { checked, ownHeader, problem } from './messages.js';
+import {
+  checked, mistake, ofRequest, only, ownHeader, problem,
+} from './messages.js';
 import { channelPath } from './nodes.js';
 import { omissionsOf } from './omissions.js';
 import { repeat } from './repeat.js';
@@ -43,8 +45,13 @@ function header(outcome, name) {
  * @param {Session} session
  * @param {string} channel
  * @param {ReadOptions} options
+ * @param {string} [more] the names of further options
  */
-function readerOf(session, channel, options) {
+function readerOf(session, channel, options, more = '') {
+  only(options, `${ofRequest} subject filter last${more}`);
+  // A variable that was never set must not select all subjects.
+  if ('subject' in options && [options.subject].flat().some((x) => !x))
+    throw mistake('subject has no value');
   const filter = filterOf(options);
   const note = omissionsOf(session, channel);
   const get = (/** @type {Message} */ query) => repeat(session,
@@ -55,18 +62,17 @@ function readerOf(session, channel, options) {
    * @param {Message} range
    */
   async function* pages(range, last = options.last) {
-    for (let stalls = 0; !(+range.from >= +range.to);) {
-      const page = await get(
-        { ...range, ...!range.from && last !== undefined && { last } });
+    for (let stalls = 0; !(+range.from >= +range.to); last = undefined) {
+      const page = await get({ ...range, ...last !== undefined && { last } });
       const from = header(page, 'next-offset');
-      if (!range.epoch && ownHeader(page, 'partition') === 'sealed')
+      if (!range.to && ownHeader(page, 'partition') === 'sealed')
         throw problem(410, 'epoch_mismatch', 'the channel has moved; use read');
       range.to ??= header(page, 'end-offset');
       range.epoch ??= header(page, 'epoch');
+      yield page;
       note(...['warning', 'errors', 'error']
         .map((x) => ownHeader(page, `filter-${x}`)));
-      yield page;
-      stalls = from === range.from ? stalls + 1 : 0;
+      stalls = from === range.from && from !== range.to ? stalls + 1 : 0;
       if (stalls > stallsMax)
         throw problem(504, 'timeout', `the read is stuck at offset ${from}`);
       if (stalls)
@@ -117,17 +123,24 @@ export async function* read(session, channel, options = {}) {
 /**
  * @param {Session} session
  * @param {string} channel
- * @param {ReadOptions} options
+ * @param {import('../types.js').HistoryOptions} options
  */
 export async function history(session, channel, options = {}) {
-  const [pages] = readerOf(session, channel, options);
+  const [pages] = readerOf(session, channel, options, ' from');
+  const [from, epoch] = `${options.from ?? 'earliest'}`.split(':').reverse();
   /** @type {Message} */
-  const range = {};
+  const range = { from, ...epoch && { epoch } };
   const events = [];
   let removed;
   for await (const page of pages(range)) {
     events.push(...page.json);
     removed ??= +ownHeader(page, 'removed');
+    if (removed && options.from !== 'earliest')
+      throw problem(410, 'offset_trimmed',
+        "the history has lost its start; from: 'earliest' accepts that");
+    // A name may be absent only because no such event was published yet.
+    if (ownHeader(page, 'filter-errors') && !ownHeader(page, 'filter-absent'))
+      throw problem(400, 'filter-error', ownHeader(page, 'filter-error'));
   }
   return {
     // A later page may have events that were published during the first.

@@ -175,7 +175,7 @@ class Client(Generic[F, M, W]):
         return await publish_if(self._cluster, self._address(channel),
                                 condition, events, _checked_timeout(timeout))
 
-    def _reading(self, channel: str, subject: Subjects | None,
+    def _reading(self, channel: str, subject: Subjects,
                  filter: str | None, last: int | None) -> Reading:
         return Reading(self._cluster, f"{self._channel(channel)}/events",
                        subject, filter, last)

@@ -87,13 +87,19 @@ class Client(_base.Client[Follower, Member, Watcher]):
         """
         return finish(self._publish_if(channel, condition, events, timeout))
 
-    def history(self, channel: str, *, subject: Subjects | None = None,
+    def history(self, channel: str, *, subject: Subjects = ...,
                 filter: str | None = None,
-                last: int | None = None) -> History:
-        """Returns the events of a `read`, and a condition for `publish_if`."""
-        return finish(self._reading(channel, subject, filter, last).history())
+                last: int | None = None,
+                start: str | None = None) -> History:
+        """Returns the events of a `read`, and a condition for `publish_if`.
 
-    def read(self, channel: str, *, subject: Subjects | None = None,
+        It raises `Gap` if retention has removed the channel's start, unless
+        `start` is "earliest", or the `unchanged_from` of an earlier history.
+        """
+        reading = self._reading(channel, subject, filter, last)
+        return finish(reading.history(start))
+
+    def read(self, channel: str, *, subject: Subjects = ...,
              filter: str | None = None,
              last: int | None = None) -> Iterator[Event]:
         """Returns the stored events, from the earliest to the current end.

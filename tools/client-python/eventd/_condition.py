@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ._cluster import Cluster
-from ._errors import Error, error_of
+from ._errors import error_of
 from ._event import Event
 from ._omissions import Omissions
 from ._publish import Published, post_events, published_of
@@ -42,13 +42,6 @@ async def publish_if(cluster: Cluster, path: str, condition: Condition,
     # even after an attempt without an answer.
     request.accepts = lambda x: (
         x.status == 412 and error_of(412, x.body).type == "condition_failed")
-    try:
-        answer = (await cluster.ask(request, timeout)).checked()
-    except Error as error:
-        if (error.type == "invalid_event"
-                and error.problem.get("field") in _HEADERS):
-            raise Error("too_old", 501, "the node is too old for a "
-                        "conditional publish") from error
-        raise
+    answer = (await cluster.ask(request, timeout)).checked()
     Omissions(f"{path}/events").note_headers(answer.headers)
     return published_of(answer, count)

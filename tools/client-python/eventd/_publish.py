@@ -79,8 +79,12 @@ def post_events(path: str, events: Event | Iterable[Event],
     batch = list(events) if isinstance(events, Iterable) else [events]
     if not all(isinstance(x, Event) for x in batch):
         raise TypeError("publish takes an eventd.Event, or several")
+    # With another time, the retry of a delayed event would be a new timer.
+    is_delayed = "Eventd-Delay" in headers or "Eventd-Deliver-At" in headers
+    now = {"time": format_time(datetime.now(timezone.utc))}
+    body = encode([x.to_dict() if is_delayed or "eventdtime" in x.extensions
+                   else now | x.to_dict() for x in batch])
     headers = {"Content-Type": "application/cloudevents-batch+json", **headers}
-    body = encode([x.to_dict() for x in batch])
     return Request("POST", path, body=body, headers=headers), len(batch)
 
 

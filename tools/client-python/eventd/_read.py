@@ -7,6 +7,7 @@ import re
 from collections import deque
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
+from types import EllipsisType
 
 from ._cluster import Attempts, Cluster
 from ._condition import Condition
@@ -15,7 +16,7 @@ from ._event import Event
 from ._node import Answer, Request
 from ._omissions import Omissions
 
-Subjects = str | Iterable[str]
+Subjects = str | Iterable[str] | EllipsisType  # `...` selects all events.
 
 # No CESQL literal can have a single backslash before a quote, or at its end.
 _LONE_BACKSLASH = re.compile(r"(?<!\\)((?:\\\\)*)\\(?='|\Z)")
@@ -49,16 +50,20 @@ class _Range:
     partition: int | str | None = None
     epoch: int | None = None  # The first page tells what is not known yet.
     end: int | None = None
-    next: int | None = None  # Without it, a read starts at the earliest event.
+    next: int | None = None  # Without it, a read begins at `start`.
+    start: str | None = None  # By default, the earliest event.
     last: int | None = None  # If it differs from that of the whole read.
 
 
 class Reading:
-    def __init__(self, cluster: Cluster, path: str, subject: Subjects | None,
+    def __init__(self, cluster: Cluster, path: str, subject: Subjects,
                  filter: str | None, last: int | None) -> None:
         self._cluster, self._path, self._last = cluster, path, last
         self._filter = filter or None
-        if subject is not None:
+        # A variable that was never set must not select all subjects.
+        if not subject:
+            raise ValueError(f"subject has no value, but is {subject!r}")
+        if not isinstance(subject, EllipsisType):
             subjects = [subject] if isinstance(subject, str) else subject
             self._filter = f"subject IN ({', '.join(map(_quoted, subjects))})"
             if filter:
@@ -66,12 +71,20 @@ class Reading:
         self._ranges: deque[_Range] = deque()
         self._omissions = Omissions(path)
         self._removed = 0
+        self._must_be_whole = False
 
-    async def history(self) -> History:
+    async def history(self, start: str | None) -> History:
         """Reads all pages. It needs no `open`, which saves a request."""
-        self._ranges.append(whole := _Range())
+        self._ranges.append(whole := _Range(start=start))
+        if position := re.fullmatch(r"(\d+):(\d+)", str(start)):
+            whole.epoch, whole.start = int(position[1]), position[2]
+        self._must_be_whole = True
         events = []
         while (page := await self.next()) is not None:
+            if self._removed and start != "earliest":
+                raise Gap("offset_trimmed", 410,
+                          "retention has removed the start of the history; "
+                          'start="earliest" accepts that')
             events += page
         # A later page may have events that were published during the first.
         return History(
@@ -118,7 +131,8 @@ class Reading:
         unread = self._ranges[0]
         last = unread.last or self._last
         query = {"partition": unread.partition, "epoch": unread.epoch,
-                 "from": unread.next, "to": unread.end,
+                 "from": unread.start if unread.next is None else unread.next,
+                 "to": unread.end,
                  "last": last if unread.next is None else None}
         attempts = Attempts(self._cluster, self._cluster.timeout)
         # An engine may have nothing to give for a while.
@@ -128,6 +142,11 @@ class Reading:
                           f"the read is stuck at offset {unread.next}")
             if not await attempts.go_on_after(error):
                 raise error
+        # A name may be absent only because no such event was published yet.
+        if (self._must_be_whole and "eventd-filter-errors" in answer.headers
+                and "eventd-filter-absent" not in answer.headers):
+            raise Error("filter-error", 400,
+                        answer.headers.get("eventd-filter-error", ""))
         self._omissions.note_headers(answer.headers)
         if unread.end is None:
             if answer.headers.get("eventd-partition") == "sealed":

@@ -260,13 +260,19 @@ class Client(_base.Client[Follower, Member, Watcher]):
         """
         return await self._publish_if(channel, condition, events, timeout)
 
-    async def history(self, channel: str, *, subject: Subjects | None = None,
+    async def history(self, channel: str, *, subject: Subjects = ...,
                       filter: str | None = None,
-                      last: int | None = None) -> History:
-        """Returns the events of a `read`, and a condition for `publish_if`."""
-        return await self._reading(channel, subject, filter, last).history()
+                      last: int | None = None,
+                      start: str | None = None) -> History:
+        """Returns the events of a `read`, and a condition for `publish_if`.
 
-    async def read(self, channel: str, *, subject: Subjects | None = None,
+        It raises `Gap` if retention has removed the channel's start, unless
+        `start` is "earliest", or the `unchanged_from` of an earlier history.
+        """
+        reading = self._reading(channel, subject, filter, last)
+        return await reading.history(start)
+
+    async def read(self, channel: str, *, subject: Subjects = ...,
                    filter: str | None = None,
                    last: int | None = None) -> AsyncIterator[Event]:
         """Yields the events that are stored when the iteration begins.
