@@ -51,7 +51,8 @@ test('it does not matter how a manifest was saved',
 /** What each `sleep` of the tutorial waits for, in their order. */
 const tutorialWaits = [
   "soon has 1 kubectl get subscription billing -o jsonpath='{.status.eventd.delivered}'",
-  'soon has Failing kubectl get subscription billing',
+  // The Event may come a report later than the status, and DeliveryResumed needs it.
+  'soon has Failing kubectl get subscription billing && soon has DeliveryFailed kubectl describe subscription billing',
   'soon has DeliveryResumed kubectl describe subscription billing',
 ];
 

@@ -56,7 +56,8 @@ struct filled : eventd_node {
     for (auto& x : read_all(channel)) {
       if (x.offset < first || x.offset >= end)
         continue;
-      REQUIRE(tools::append_unmarked(out, x.line).has_value());
+      REQUIRE(
+        tools::append_unmarked(out, x.line, {.keeps_time = true}).has_value());
       out += '\n';
     }
     return out;

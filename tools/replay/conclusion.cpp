@@ -172,9 +172,10 @@ private:
       say(server_cannot_tell);
     auto engine = source_.moved_to();
     if (!engine.empty())
-      say("note: these are only the events from before the channel's move; "
-          "the later ones are in "
-          + engine + ", so read them with --server");
+      say(
+        "incomplete: these are only the events from before the channel's move; "
+        "the later ones are in "
+        + engine + ", so read them with --server");
     auto may_lack = !wants_remains() || !plan_.what.filter.takes_all();
     return say_omissions(token_.account, wants_remains()) || is_short
            || (is_unknown && may_lack) || !engine.empty();

@@ -176,8 +176,13 @@ private:
     std::pair outcome{actors::filter_verdict::match, std::string{}};
     if (filter) {
       auto steps = actors::filter_job{*filter, {at.event}, {}}.steps();
-      std::function<void()> work
-        = [&] { outcome = filter->explain(at.event[0]); };
+      std::function<void()> work = [&] {
+        outcome = filter->explain(at.event[0]);
+        if (outcome.first == actors::filter_verdict::unknown)
+          outcome.second = filter->problem_with(at.event[0]);
+        else if (!outcome.second.empty())
+          outcome.second.insert(0, "the filter has failed: ");
+      };
       co_await bus_.compute(steps, work);
     }
     request.matches = outcome.first == actors::filter_verdict::match;
@@ -190,7 +195,7 @@ private:
       waits_for_owners_ = false;
     if (follower.answer && follower.answer->state == event_state::filtered
         && !outcome.second.empty())
-      follower.answer->detail = "the filter has failed: " + outcome.second;
+      follower.answer->detail = outcome.second;
   }
 
   task<boost::json::object> fate_in(const traced_follower& follower,

@@ -95,6 +95,8 @@ class Channels(Scene):
         self.assertEqual(self.client.publish("c", events),
                          eventd.Published(0, 3, 0))
         got = list(islice(self.client.follow("c", start="earliest"), 3))
+        self.assertGreater(got[1].time, events[0].time)
+        events[1].time = events[2].time = got[1].time
         self.assertEqual([x.to_dict() for x in got],
                          [x.to_dict() for x in events])
         self.assertEqual(got[2].extensions["eventdoffset"], "2")

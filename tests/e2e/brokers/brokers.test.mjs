@@ -43,12 +43,21 @@ for (const durability of ['fsync', 'memory']) {
 
 it('a filter that fails does not match, and is counted', async (at) => {
   await at.broker();
-  const sink = await at.trigger('t', { filters: [{ cesql: "region = 'eu'" }] });
-  await at.send(event(0), event(1, { region: 'us' }), event(2), event(3, { region: 'eu' }));
+  const sink = await at.trigger('t', { filters: [{ cesql: 'size > 1' }] });
+  await at.send(event(0, { size: 'x' }), event(1), event(2, { size: 'x' }), event(3, { size: 2 }));
   has(await sink.next(), { id: '3' });
   await at.shows('triggers/t', { eventd: { filterErrors: 2, delivered: 1 } });
   await until(() => at.get('/metrics'),
     new RegExp(`filter_errors_total{subscription="${at.namespace}/triggers/t".*} 2`));
+});
+
+it('a name that no event has had shows in the status, until one has it', async (at) => {
+  await at.broker();
+  await at.trigger('t', { filters: [{ cesql: "region = 'eu'" }] });
+  await at.send(event(0));
+  await at.shows('triggers/t', { eventd: { filterErrors: 0, filterLastError: /none of the events has region/ } });
+  await at.send(event(1, { region: 'eu' }));
+  await at.shows('triggers/t', { eventd: { delivered: 1, filterLastError: undefined } });
 });
 
 it('a new filter wakes a sleeping Trigger, but not for older events', async (at) => {

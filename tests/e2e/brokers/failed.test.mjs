@@ -168,10 +168,10 @@ it('bad requests say what is wrong', async (at) => {
 it('a Trigger counts what its filter does, and lists what has failed', async (at) => {
   await at.broker();
   const sink = await at.trigger('t', { filters: [{ cesql: "type = 'a' AND size > 1" }] }, () => 400);
-  await at.send(event(0, { size: 2 }), event(1, { size: 1 }), event(2), event(3, { type: 'b' }));
+  await at.send(event(0, { size: 2 }), event(1, { size: 1 }), event(2, { size: 'x' }), event(3, { type: 'b' }));
   await at.shows('triggers/t', { eventd: {
     filterPassed: 1, filterRejected: 2, filterErrors: 1,
-    filterLastError: /^offset 2: the event has no size; check that name/ } });
+    filterLastError: /^offset 2: a value does not have the type/ } });
   await lists(at, [0], 'triggers/t/failed');
   await until(() => tableOf(at, 'Trigger'), ['1', 'Failing: 400']);
   await at.http('POST', 'triggers/t/failed/retry');

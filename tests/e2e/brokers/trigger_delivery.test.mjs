@@ -131,7 +131,7 @@ async function survives(at, crash) {
     ({ id }) => isUp ? event(`re${id}`, { shop: 'y' }) : 503);
   await at.send(event(0), event(1, { shop: 'x' }), event(2, { shop: 'y' }));
   await sink.take(2);
-  await at.shows('triggers/t', { eventd: { filterErrors: 1 } });
+  await at.shows('triggers/t', { eventd: { filterRejected: 2 } });
   await crash();
   await until(() => at.send(event(3), event(4, { shop: 'x' })).then(() => true, () => false));
   isUp = true;
@@ -149,7 +149,7 @@ test('a Trigger goes on after a crash', async (t) => {
 });
 
 test('a Trigger goes on when its leader is lost', soakOnly, async (t) => {
-  // No stall may cause an election: a new leader counts `filterErrors` from 0.
+  // No stall may cause an election: a new leader counts `filterRejected` from 0.
   const cluster = await startCluster(t,
     ['--shards', '1', '--election-timeout-ms', '4000', '--log-level', 'error']);
   const at = new BrokerScene(t, cluster.nodes[1]);

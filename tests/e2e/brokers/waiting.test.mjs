@@ -131,7 +131,7 @@ const reasons = {
     ...stands('DeadLetterSinkFails', /^Waiting/, /warn.* no new event is tried, because 10000 are waiting for a retry/, { blocks: 'Limit' }),
   },
   'a filter that fails': {
-    make: async (at) => subscribe(at, await takesAll(at), {}, { filter: 'data.total > 1' }),
+    make: async (at) => subscribe(at, await takesAll(at), {}, { filter: 'type > 1' }),
     status: { delivery: 'Filter fails', filterErrors: 3 }, metric: { filter_errors_total: { value: 3 } },
     alert: 'EventdFilterFails', log: /warn.* its filter fails/, event: 'FilterFailed',
   },

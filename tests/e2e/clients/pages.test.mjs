@@ -88,5 +88,5 @@ test('the first screen of the README publishes, delivers and replays', async (t)
   // The subscriber may print before curl does, so curl's line waits in a file.
   const command = step.command.replace(/^(curl .*)\n(.*)/m, '$1 -s >answer\n$2\ncat answer');
   const [answer, delivery, stored] = step.output.split('\n');
-  await play(t, shell, [{ command, output: ['...', delivery, answer, stored, '...'].join('\n') }]);
+  await play(t, shell, [{ command, output: ['...', delivery, answer, stored.replace(/20\d\d-[^"]*/, '...'), '...'].join('\n') }]);
 });

@@ -135,7 +135,7 @@ it('refuses a bound that is empty or ambiguous', async (s) => {
     ['read c --to 20260131', 3, /a time is written/],
     ['failed retry jobs --since 60', 4, /no unit/],
     ['failed drop jobs --offset 010', 2, /leading 0/],
-    ['create trigger t --sink group:g --filter type=a.*', 2, /--filter-sql "type LIKE 'a.%'"/],
+    ['create trigger t --sink group:g --filter type=a.*', 2, /"type LIKE 'a.%'".*--filter-sql/],
   ])
     has({ line, ...await inside(s, line) }, { code, err, out: '' });
   for (const route of ['GET channels/c/events?from', 'GET channels/c/events?to', 'POST subscriptions/jobs/seek?to',

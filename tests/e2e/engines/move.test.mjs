@@ -352,7 +352,7 @@ always('a move outlives a crash and a restore', async (shared, engine) => {
   await eventctl(at.node, 'backup', late);
   at.node.child.kill('SIGKILL');
   await at.node.ended;
-  has(await run(join(binDir, 'replay'), ['--data-dir', at.node.dir, at.channel]),
+  has(await run(join(binDir, 'replay'), ['--data-dir', at.node.dir, at.channel, '--no-strict']),
     { stdout: (x) => linesOf(x).length === 24, stderr: /before the channel's move/ });
 
   const before = await shared.alone([...engine.flags, '--restore', early]);

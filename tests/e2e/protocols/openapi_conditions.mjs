@@ -14,7 +14,7 @@ export async function publishOnConditions(scene) {
   const [first, second, third] = events(3).map((x) => ({ ...x, subject: 's' }));
   await at.expect(202, 'publishEvent', { body: first, ...from(0) });
   await at.expect(202, 'publishEvents', { body: [first], ...from(0) });
-  has(await at.send('publishEvent', { 'body': second, ...from(0), 'Eventd-Conflict-Filter': 'subject = other' }),
+  has(await at.send('publishEvent', { 'body': second, ...from(0), 'Eventd-Conflict-Filter': "type LIKE 'other*'" }),
     { status: 202, headers: { 'eventd-filter-warning': /other/ } });
   for (const id of ['publishEvent', 'publishEvents']) {
     const type = 'application/cloudevents-batch+json';

@@ -94,7 +94,7 @@ async function publishAndRead(scene) {
   await at.expect(404, 'validateWebhook', { name: 'missing' });
 
   has(await at.expect(200, 'readEvents', { from: 'earliest', to: 'latest', Prefer: 'exact' }), { length: 4 });
-  has(await at.send('readEvents', { filter: 'region = \'eu\'' }), { headers: { 'eventd-filter-errors': '3' } });
+  has(await at.send('readEvents', { filter: 'regoin = \'eu\'' }), { headers: { 'eventd-filter-errors': '4', 'eventd-filter-absent': 'regoin' } });
   for (const accept of ['application/x-ndjson', 'text/event-stream'])
     await at.expect(200, 'readEvents', { limit: 1, wait: 1, headers: { accept } });
   await at.expect(400, 'readEvents', { limit: 0 });
@@ -168,9 +168,9 @@ async function failEvents(scene) {
 async function replayEvents(scene) {
   const at = scene.about('subscriptions', 'jobs', { replay: 'r' });
   await Promise.all([at.createChannel(), at.create('Group', 'g')]);
-  await at.publish([event(0, { region: 'eu' }), event(1)]);
+  await at.publish([event(0, { size: 2 }), event(1, { size: 'x' })]);
   await at.share({ start: 'latest' });
-  const body = { name: 'r', from: 'earliest', filter: 'region = \'eu\'', parallel: 1, rate: 100, channel: 'c' };
+  const body = { name: 'r', from: 'earliest', filter: 'size > 1', parallel: 1, rate: 100, channel: 'c' };
   await at.until('startReplay', { body: { ...body, dryRun: true } }, { matching: 1, filterErrors: 1 });
   await at.expect(201, 'startReplay', { body });
   await at.expect(200, 'startReplay', { body });
