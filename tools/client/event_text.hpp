@@ -29,7 +29,7 @@ result<std::vector<json_member>> members_of(std::string_view object);
 /// What the server added to an event that was read.
 struct server_marks {
   std::optional<uint64_t> offset = {}; ///< `eventdoffset`.
-  std::string_view time = {}; ///< `eventdtime`, RFC 3339; may be empty.
+  std::string_view time = {};  ///< `eventdtime`, RFC 3339; may be empty.
   std::string_view trace = {}; ///< `eventdtrace`; may be empty.
 };
 

@@ -166,6 +166,7 @@ tools::event_range resume_token::rest() const {
 
 std::vector<tools::event_range> resume_token::sent() const {
   std::vector<tools::event_range> all;
+  all.reserve(spans.size());
   for (const auto& [span, at] : spans)
     all.push_back(span.start_of({.to = std::to_string(at)}));
   if (spans.empty() && first)

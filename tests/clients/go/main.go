@@ -207,12 +207,6 @@ func read(
 		}
 		return nil
 	})
-	var gap *eventd.Gap
-	if errors.As(err, &gap) {
-		names := map[string]string{
-			"trimmed": "offset_trimmed", "epoch": "epoch_mismatch"}
-		err = &eventd.Error{Name: names[gap.Reason], Err: gap}
-	}
 	return ids, err
 }
 
@@ -269,6 +263,12 @@ func obey(client *eventd.Client, c command) {
 }
 
 func answerTo(c command, err error) line {
+	var gap *eventd.Gap
+	if errors.As(err, &gap) {
+		names := map[string]string{
+			"trimmed": "offset_trimmed", "epoch": "epoch_mismatch"}
+		err = &eventd.Error{Name: names[gap.Reason], Err: gap}
+	}
 	var refusal *eventd.Error
 	if !errors.As(err, &refusal) {
 		log.Fatal(err)

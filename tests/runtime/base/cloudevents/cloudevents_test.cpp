@@ -236,7 +236,7 @@ TEST_CASE("a webhook of another eventd is a structured event",
       body);
   };
   auto events = send(json_event());
-  REQUIRE(events);
+  REQUIRE(events.has_value());
   CHECK(events->size() == 1);
   CHECK(refusal(send(R"({"total": 12})")).field == "specversion");
 }
