@@ -96,7 +96,8 @@ void replay_once(trial& world) {
   auto log = nodes.read_all(world.channel());
   REQUIRE(log.size() >= so_far);
   for (size_t i = 0; i < so_far; ++i) {
-    REQUIRE(tools::append_unmarked(wanted, log[i].line).has_value());
+    REQUIRE(tools::append_unmarked(wanted, log[i].line, {.keeps_time = true})
+              .has_value());
     wanted += '\n';
   }
   auto held = file_text(output);

@@ -199,7 +199,8 @@ void trial::check_replicas(const std::vector<stored_event>& log) {
   for (size_t i = 0; i < log.size(); ++i) {
     if (i + tail_events_max <= log.size())
       ends_enough = wanted.size();
-    REQUIRE(tools::append_unmarked(wanted, log[i].line).has_value());
+    REQUIRE(tools::append_unmarked(wanted, log[i].line, {.keeps_time = true})
+              .has_value());
     wanted += '\n';
   }
   for (size_t n = 1; n <= nodes_->size(); ++n) {
