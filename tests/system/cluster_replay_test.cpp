@@ -40,6 +40,7 @@ void resend(size_t rounds, size_t events) {
   size_t moved = 0, stored_again = 0;
   for (size_t round = 0; round < rounds; ++round) {
     std::vector<std::string> ids;
+    ids.reserve(events);
     for (size_t i = 0; i < events; ++i)
       ids.push_back(std::to_string(round) + "-" + std::to_string(i));
     for (auto& id : ids)

@@ -34,6 +34,7 @@ constexpr size_t tail_events_max = 1'000;
 
 std::vector<sighting> sightings_of(const std::vector<stored_event>& log) {
   std::vector<sighting> out;
+  out.reserve(log.size());
   for (auto& x : log)
     out.push_back(
       {x.offset, has_own_data(x) ? x.id : "not as it was sent: " + x.line});
