@@ -21,7 +21,7 @@ namespace eventd::eventctl {
 
 namespace {
 
-/// So many rows above the header may be a title.
+/// A title above the header has at most this many rows.
 constexpr size_t title_rows_max = 5;
 
 std::string_view without_blanks(std::string_view cell) {

@@ -14,7 +14,7 @@
 /// names the columns, and each later one becomes an object of strings.
 namespace eventd::eventctl {
 
-/// What the user has said of a file. The rest is found out.
+/// The format options that the user has given. The others are detected.
 struct csv_options {
   std::optional<char> delimiter = {};
   std::optional<bool> has_quoting = {};

@@ -11,7 +11,7 @@
 
 namespace eventd::eventctl {
 
-/// What an import knows of the events of its file that have one key.
+/// Describes the events of a file that have one key.
 struct id_entry {
   using hash = std::array<uint64_t, 2>;
 
