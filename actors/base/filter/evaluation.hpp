@@ -15,6 +15,10 @@ namespace eventd::actors::cesql {
 inline constexpr size_t steps_base = 16'384;
 inline constexpr size_t steps_per_byte = 64;
 
+/// In parsed data, a number beyond 64 bits is a string that begins with this.
+/// Unicode reserves U+FFFF for such internal use.
+inline constexpr std::string_view huge_number_mark = "\uFFFF";
+
 /// The most bytes of text that one evaluation may create. Each thread keeps a
 /// buffer of this size.
 inline constexpr size_t made_text_bytes_max = size_t{1} << 20;
@@ -108,6 +112,8 @@ public:
   const node* last_read = nullptr; ///< The last attribute or data that it read.
   const node* last_missing = nullptr; ///< The last that the event lacked.
   bool has_typed_null = false;        ///< TYPEOF has returned 'null'.
+  /// The field or attribute whose text, such as "0042", has equalled a number.
+  const node* padded_number = nullptr;
   /// An attribute that an OR has missed. By the specification, the result is
   /// then an error. The evaluation goes on to learn if that loses a match.
   const node* missed_in_or = nullptr;

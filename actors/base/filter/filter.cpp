@@ -131,10 +131,11 @@ bool mentions_data(const cesql::node& x) {
 /// Each costs a search of every event, until one has it.
 constexpr size_t counted_names_max = 16;
 
-/// Whether a name might be a mistake. Those of the specification are not.
+/// Whether a name might be a mistake. Those of the specification are not,
+/// except that people take `time` for the time at which an event was stored.
 bool may_be_misspelt(const cesql::node& x) {
   constexpr auto standard = std::to_array<std::string_view>(
-    {"id", "source", "type", "specversion", "subject", "time", "dataschema",
+    {"id", "source", "type", "specversion", "subject", "dataschema",
      "datacontenttype", "datamediatype", "schemaurl"});
   return x.what == cesql::node::kind::attribute
            ? !std::ranges::contains(standard, x.text)
@@ -150,6 +151,24 @@ void collect_names(const cesql::node& x, std::vector<cesql::node>& names) {
     names.push_back(x);
   for (const auto& operand : x.operands)
     collect_names(operand, names);
+}
+
+void look_for(const std::vector<cesql::node>& names, cesql::evaluation& run,
+              bool counts_misses, name_census& census) {
+  auto has_missed = false;
+  run.steps_left = SIZE_MAX;
+  for (const auto& name : names) {
+    if (census.seen.contains(name.spelling))
+      continue;
+    auto is_there = run.has(name);
+    if (is_there == true) {
+      census.seen.insert(name.spelling);
+    } else if (is_there && counts_misses) {
+      census.missed.insert(name.spelling);
+      has_missed = true;
+    }
+  }
+  census.misses += has_missed ? 1 : 0;
 }
 
 } // namespace
@@ -209,21 +228,18 @@ filter_verdict event_filter::conclude(cesql::evaluation& run, bool is_match,
   auto counts = (verdict == filter_verdict::unknown
                  || (verdict == filter_verdict::no_match && run.has_typed_null))
                 && !rules_out(event);
-  auto has_missed = false;
-  run.steps_left = SIZE_MAX;
-  for (const auto& name : compiled_->names) {
-    if (names->seen.contains(name.spelling))
-      continue;
-    auto is_there = run.has(name);
-    if (is_there == true) {
-      names->seen.insert(name.spelling);
-    } else if (is_there && counts) {
-      names->missed.insert(name.spelling);
-      has_missed = true;
-    }
-  }
-  names->misses += has_missed ? 1 : 0;
+  look_for(compiled_->names, run, counts, *names);
   return verdict;
+}
+
+void event_filter::count_names(const event_view& event,
+                               name_census& names) const {
+  cesql::evaluation run{event};
+  for (const auto& name : compiled_->names) {
+    run.error = cesql::error_kind::none;
+    run.of(name); // A field makes it parse the data.
+  }
+  look_for(compiled_->names, run, /*counts_misses=*/true, names);
 }
 
 filter_verdict event_filter::evaluate(const event_view& event,

@@ -67,6 +67,10 @@ public:
   evaluate_within(const event_view& event, size_t& steps,
                   name_census* names = nullptr) const;
 
+  /// Notes which of its names the event has or lacks, without evaluating it.
+  /// @pre `!takes_all()`
+  void count_names(const event_view& event, name_census& names) const;
+
   /// Returns why the verdict for this event is an error or unknown, or else "".
   std::string problem_with(const event_view& event) const;
 

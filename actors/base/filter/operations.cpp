@@ -177,9 +177,20 @@ value left_of(evaluation& run, const node& x, std::span<const node> others) {
            : run.of(x);
 }
 
+/// Whether JSON would not write the number like that: "0042" or "+49".
+bool is_padded(std::string_view number) {
+  auto digits = number.substr(number.starts_with('-') ? 1 : 0);
+  return digits.starts_with('+')
+         || (digits.size() > 1 && digits[0] == '0' && digits[1] != '.');
+}
+
 value equals(evaluation& run, const node& x) {
   auto left = left_of(run, x.operands[0], std::span{x.operands}.subspan(1));
-  return truth(is_same(run, left, run.of(x.operands[1])));
+  auto right = run.of(x.operands[1]);
+  auto is_equal = is_same(run, left, right);
+  if (is_equal && right.is != type::string && is_padded(left.text))
+    run.padded_number = x.operands.data();
+  return truth(is_equal);
 }
 
 value among(evaluation& run, const node& x) {

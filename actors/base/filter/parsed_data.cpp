@@ -5,14 +5,22 @@
 
 #include <algorithm>
 #include <atomic>
+#include <charconv>
+#include <cmath>
+#include <cstdlib>
 #include <cstring>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <mutex>
 #include <string>
 #include <utility>
 
+#include <boost/json/parse.hpp>
+#include <fmt/format.h>
 #include <simdjson.h>
+
+#include "actors/base/filter/evaluation.hpp"
 
 namespace eventd::actors {
 
@@ -29,11 +37,61 @@ constexpr size_t cached_data_overhead_bytes = 256;
 
 thread_local uint64_t data_parse_count = 0;
 
+/// Whether this is a number of JSON that simdjson cannot hold.
+bool is_huge_number(std::string_view token) {
+  auto overflows = [token](auto number) {
+    return std::from_chars(token.begin(), token.end(), number).ec
+           == std::errc::result_out_of_range;
+  };
+  auto is_huge
+    = token.find_first_of(".eE") != token.npos
+        ? std::isinf(std::strtod(std::string{token}.c_str(), nullptr))
+        : overflows(int64_t{}) && (token[0] == '-' || overflows(uint64_t{}));
+  boost::system::error_code not_json;
+  return is_huge && boost::json::parse(token, not_json).is_number();
+}
+
+/// Returns the text with its huge numbers as marked strings, or "" if it has
+/// none.
+std::string with_huge_numbers_marked(std::string_view data) {
+  std::string marked;
+  size_t copied = 0;
+  auto is_in_string = false;
+  for (size_t at = 0; at < data.size(); ++at) {
+    if (data[at] == '"') {
+      is_in_string = !is_in_string;
+    } else if (is_in_string) {
+      at += data[at] == '\\' ? 1 : 0;
+    } else if (data[at] == '-' || (data[at] >= '0' && data[at] <= '9')) {
+      auto token
+        = data.substr(at, data.find_first_not_of("0123456789+-.eE", at) - at);
+      if (is_huge_number(token)) {
+        fmt::format_to(std::back_inserter(marked), "{}\"{}{}\"",
+                       data.substr(copied, at - copied),
+                       cesql::huge_number_mark, token);
+        copied = at + token.size();
+      }
+      at += token.size() - 1;
+    }
+  }
+  if (!marked.empty())
+    marked += data.substr(copied);
+  return marked;
+}
+
+/// simdjson refuses a whole document for one number, such as a SIM card's id.
+bool parse_any_json(simdjson::dom::parser& parser, std::string_view data) {
+  ++data_parse_count;
+  if (!parser.parse(data.data(), data.size()).error())
+    return true;
+  auto marked = with_huge_numbers_marked(data);
+  return !marked.empty() && !parser.parse(marked).error();
+}
+
 /// Returns the document of this thread's parser, or null.
 const simdjson::dom::document* run_data_parser(std::string_view data) {
   thread_local simdjson::dom::parser parser;
-  ++data_parse_count;
-  return parser.parse(data.data(), data.size()).error() ? nullptr : &parser.doc;
+  return parse_any_json(parser, data) ? &parser.doc : nullptr;
 }
 
 /// A parser needs up to 14 times the size of its text. So these buffers are
@@ -49,8 +107,7 @@ parse_large_data(std::string_view data, bool takes_turns) {
   auto parse = std::make_shared<large_parse>();
   if (takes_turns)
     parse->turn.lock();
-  ++data_parse_count;
-  if (parse->parser.parse(data.data(), data.size()).error())
+  if (!parse_any_json(parse->parser, data))
     return nullptr;
   return {parse, &parse->parser.doc};
 }

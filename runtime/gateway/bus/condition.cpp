@@ -48,6 +48,18 @@ bool has_a_subject(const event_batch& events) {
   return false;
 }
 
+/// Finds a misspelling in a filter that is too costly to evaluate here.
+result<void> check_names(const actors::event_filter& filter,
+                         const event_batch& events) {
+  actors::name_census names;
+  for (size_t i = 0; i < events.size(); ++i)
+    if (!filter.rules_out(events[i]))
+      filter.count_names(events[i], names);
+  if (names.absent().empty())
+    return {};
+  return cannot_judge(names.problem());
+}
+
 result<void> try_filter(const actors::append_condition& condition,
                         const event_batch& events) {
   using enum actors::filter_verdict;
@@ -69,7 +81,9 @@ result<void> try_filter(const actors::append_condition& condition,
     if (filter.rules_out(events[i]))
       continue;
     auto verdict = filter.evaluate_within(events[i], steps, &names);
-    if (verdict.value_or(match) == match)
+    if (!verdict)
+      return check_names(filter, events);
+    if (verdict == match)
       return {};
     has_judged = has_judged || verdict == no_match;
     if (verdict != no_match || !names.missed.empty())

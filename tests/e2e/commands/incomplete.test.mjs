@@ -46,6 +46,7 @@ it('a filter fails on a bad value or a misspelt name, but not on a missing field
       ["TYPEOF(data.n) = 'string'", 0, 1],
       ['data.n > 1', 6, 1, /offset 0/],
       ['data.email=jo OR data.contcat=jo', 6, 1, /none of the events has data.contcat/],
+      ["time < '2100-01-01T00:00:00Z'", 6, 0, /none of the events has time/],
       ["tenant = 'a' OR data.email = 'jo'", 6, 0, /has no tenant/],
     ])
       has({ reader, filter, ...await run(reader, '--filter', [filter]) }, { code, out: lineCount(count), err });
@@ -63,6 +64,19 @@ it('an erase takes one customer, and shows a misspelt name', async (s) => {
   has(await erase('data.customer = 0042'), { code: 4, err: /0042 begins with 0/ });
   has(await erase('data.customer=0042'), { code: 0 });
   has(await s.get('channels/c/events'), [{ id: '1' }, { id: '2' }, { id: '3' }]);
+  // With spaces it is SQL, which casts "042" to 42.
+  has(await erase('data.customer = 42'), { code: 6, out: /offset 1: data.customer is a text with a leading zero/ });
+  has(await s.get('channels/c/events'), [{ id: '1' }]);
+});
+
+it('a number beyond 64 bits hides no field, and is found exactly', async (s) => {
+  await s.createChannel();
+  for (const data of ['{"email":"jo","n":89490200001234567890}', '{"n":89490200001234567891,"x":"\\"99999999999999999999"}',
+    '{"email":"jo","n":-9223372036854775809}', '{"n":1e999,"small":1e-999}'])
+    has(await s.http('POST', `/${s.namespace}/c?type=t`, data, { 'content-type': 'application/json' }), { status: 202 });
+  for (const [filter, count] of [['data.email=jo', 2], ['data.n=89490200001234567890', 1], ["TYPEOF(data.n) = 'number'", 4],
+    ['data.n > 100', 3], [`data.x = '"99999999999999999999'`, 1]])
+    has({ filter, ...await run(readers(s)[0], '--filter', [filter]) }, { code: 0, out: lineCount(count) });
 });
 
 it('a condition that cannot be checked refuses the publish', async (s) => {
@@ -88,7 +102,13 @@ it('a condition that cannot be checked refuses the publish', async (s) => {
     has({ filter, ...await s.http('POST', `/${s.namespace}/c`, [{ ...event(8), type: 'audit' }, own], { 'content-type': 'application/cloudevents-batch+json',
       'eventd-if-unchanged-from': position, 'eventd-conflict-filter': filter }) }, { status: 400, body: { detail: /cannot judge/ } });
   }
+  // Nor does a filter that is too costly to try on the request.
+  const large = { ...own, data: { account: 'alice', note: 'x'.repeat(300_000) } };
+  const costly = (name) => s.http('POST', `/${s.namespace}/c`, large, { 'content-type': 'application/cloudevents+json',
+    'eventd-if-unchanged-from': position, 'eventd-conflict-filter': `data LIKE '%fraud%' OR data LIKE '%frozen%' OR data.${name} = 'alice'` });
+  has(await costly('acount'), { status: 400, body: { detail: /none of the events has data.acount/ } });
   has(await s.get('channels/c/events'), { length: 1 });
+  has(await costly('account'), { status: 202 });
 });
 
 it('the help of each command has only its own examples', async () => {
