@@ -15,6 +15,7 @@
 #include "actors/source/file/log_files.hpp"
 #include "actors/source/file/problem_list.hpp"
 #include "storage/codec/crc32c.hpp"
+#include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
@@ -294,10 +295,11 @@ private:
     auto found = split_lines(text);
     log.at.mark = found.mark;
     emit_events step;
+    auto time = to_rfc3339(read_ms_);
     for (auto& line : found.lines) {
       move_on(line.end, line.data);
       copies_.remember(log.key, log.at.offset, log.at.whole);
-      step.events.push_back(event_of(std::move(line)));
+      step.events.push_back(event_of(std::move(line), time));
     }
     // The stamp comes from the first line, not from a byte-order mark alone.
     if (log.at.offset > 0 || found.end > size_of(found.mark))
@@ -333,7 +335,7 @@ private:
     return logs_.take_marks();
   }
 
-  source_event event_of(text_line line) const {
+  source_event event_of(text_line line, const std::string& time) const {
     const auto& type = spec_->content_type;
     source_event event;
     event.id = log_->at.stamp + '-' + std::to_string(begin_ + line.begin);
@@ -341,6 +343,7 @@ private:
     event.type = line_event_type;
     event.attributes
       = {{"subject", subject_},
+         {"time", time},
          {"datacontenttype", type.empty() ? "text/plain" : type}};
     if (line.goes_on)
       event.attributes.emplace_back("continued", "true");

@@ -28,7 +28,9 @@ TEST_CASE("each line of a log is an event, also after a restart",
   CHECK(events[0].kind == data_kind::text);
   CHECK(events[0].attributes
         == std::vector<std::pair<std::string, std::string>>{
-          {"subject", "app.log"}, {"datacontenttype", "text/plain"}});
+          {"subject", "app.log"},
+          {"time", "2026-01-02T03:04:05.678Z"},
+          {"datacontenttype", "text/plain"}});
   CHECK(events[1].id == events[0].id.substr(0, 17) + "4");
   in.restart();
   in.append("app.log", "ee\nfour\n");
