@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <ranges>
 #include <set>
 #include <span>
 
@@ -196,16 +197,31 @@ private:
       return {};
     header_ = has_header ? ahead_.back() : ahead_.front();
     titles = has_header ? ahead_.size() - 1 : 0;
-    // These might as well be the first rows of a table with one column.
-    has_doubtful_title = titles > 1 && ahead_[0].cells.size() < 3
-                         && ahead_[titles - 1].line + 1 == header_.line;
+    auto title = ahead_.front();
+    auto touches_header
+      = titles > 0 && ahead_[titles - 1].line + 1 == header_.line;
     ahead_.erase(ahead_.begin(),
                  ahead_.begin() + static_cast<ptrdiff_t>(titles) + 1);
     if (csv_row row; ahead_.empty() && EVENTD_TRY(read_filled(row)))
       ahead_.push_back(std::move(row));
     if (titles > 0 && ahead_.empty())
       return unnamed_value(header_, 1);
+    // Several rows might as well be the first ones of a table with one column.
+    has_doubtful_title = touches_header
+                         && ((titles > 1 && title.cells.size() < 3)
+                             || may_be_header(title, ahead_.front()));
     return name_columns(ahead_.empty() ? csv_row{} : ahead_.front());
+  }
+
+  /// Whether the title could name a column, and `header_` be a row of data.
+  bool may_be_header(const csv_row& title, const csv_row& first) const {
+    auto has_digit = [](const csv_cell& cell) {
+      return cell.text.find_first_of("0123456789") != std::string::npos;
+    };
+    for (auto [name, value] : std::views::zip(header_.cells, first.cells))
+      if (!has_digit(name) && has_digit(value))
+        return false;
+    return !title.cells[0].text.contains(' ') || looks_padded();
   }
 
   result<void> name_columns(const csv_row& first) {
@@ -310,11 +326,11 @@ csv_trial try_format(text_input& input, csv_format format) {
     = table.has_columns()
       && (!table.has_doubtful_title || done || table.records > 1);
   if (table.has_doubtful_title)
-    done
-      = bad_line(table.titles + 1,
-                 "it is unclear whether this is the header, below a title; put "
-                 "an empty line above it, or for one column give a --delimiter "
-                 "that the file does not have");
+    done = bad_line(
+      table.titles + 1,
+      "it is unclear whether this is the header, below a title; put "
+      "an empty line above it if so. Otherwise name each column, or "
+      "for one column give a --delimiter that the file does not have");
   return {done ? result<csv_layout>{csv_layout{format, table.notes()}}
                : done.error(),
           table.signs(),

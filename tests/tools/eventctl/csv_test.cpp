@@ -64,6 +64,8 @@ TEST_CASE("a table is read as its program has meant it", "[eventctl][csv]") {
         {",0\n0,a\n", "{'index':'0','0':'a'}"},
         {"a\nx\nc;d\ny\n", "{'a':'x'}{'a':'c;d'}{'a':'y'}"},
         {"Sales\nMarch\n\na;b\n1;2\n", "{'a':'1','b':'2'}"},
+        {"Sales\na;b\n1;2\n", "{'a':'1','b':'2'}"},
+        {"Our staff,\na,b\nAnn,Paris\n", "{'a':'Ann','b':'Paris'}"},
         {"a,b\n", ""}}) {
     INFO(text);
     CHECK(csv_records_in(text) == records);
@@ -85,6 +87,8 @@ TEST_CASE("unclear CSV is refused with its line", "[eventctl][csv]") {
         {"a\tb\n1\t\"cut", "line 2: a quote is not closed"},
         {"a\nx\nred;green\nblue;black\n",
          "line 3: it is unclear whether this is the header"},
+        {"full name\nDoe, Jo\nRoe, Al\n", "line 2: it is unclear whether this"},
+        {"name,\nAnn,Paris\nBob,Oslo\n", "line 2: it is unclear whether this"},
         {"a\tb\n1\t\"big\n2\t\"\"\n3\t27\"\n", "line 2: it is unclear whether"},
         {glued, "line 2: it is unclear whether this quote is data"}}) {
     auto found = csv_records_in(text);
