@@ -58,14 +58,16 @@ void log_holds::search(log_offset first, log_offset end,
                        hold_search::handler then) {
   apply_strict_limits(first);
   was_event_store_ = is_event_store_;
-  search_.run({first, end, is_event_store_},
-              [this, then](std::optional<hold_search::finding> found) {
-                if (!found || !(spill_.has_changes() || open_stores_ > 0))
-                  return then(std::move(found));
-                store([then, found](const result<raft_index>& stored) {
-                  then(stored ? found : std::nullopt);
-                });
-              });
+  if (!search_)
+    search_ = std::make_unique<hold_search>(host_, log_, spill_);
+  search_->run({first, end, is_event_store_},
+               [this, then](std::optional<hold_search::finding> found) {
+                 if (!found || !(spill_.has_changes() || open_stores_ > 0))
+                   return then(std::move(found));
+                 store([then, found](const result<raft_index>& stored) {
+                   then(stored ? found : std::nullopt);
+                 });
+               });
 }
 
 void log_holds::report(std::vector<log_holder> holders, const trim_plan& kept,

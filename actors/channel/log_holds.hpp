@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <memory>
+
 #include "actors/base/protocol/erase.hpp"
 #include "actors/channel/hold_search.hpp"
 
@@ -34,8 +36,9 @@ public:
   void search(log_offset first, log_offset end, hold_search::handler then);
 
   /// Whether nothing has happened that the last search should have known.
+  /// @pre there was a search
   bool is_current() const {
-    return search_.is_current() && was_event_store_ == is_event_store_;
+    return search_->is_current() && was_event_store_ == is_event_store_;
   }
 
   /// @param kept where the log is going to start
@@ -65,7 +68,7 @@ private:
   uint64_t failed_stores_ = 0;
   size_t open_stores_ = 0;
   spill_store spill_{host_.stats().spilled_bytes};
-  hold_search search_{host_, log_, spill_};
+  std::unique_ptr<hold_search> search_; ///< Most channels never need one.
 };
 
 } // namespace eventd::actors

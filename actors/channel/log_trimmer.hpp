@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <utility>
+
 #include "actors/channel/dedup_cache.hpp"
 #include "actors/channel/log_followers.hpp"
 #include "actors/channel/log_holds.hpp"
@@ -121,10 +123,15 @@ public:
     due_ms_
       = now_ms + (rules.limits_size() ? interval_ms_min : interval_by_age_ms());
     auto has_limit = rules.limits_size() || rules.retention_age_ms != 0;
-    if (holds_.has_copies()
-        || (!log_.empty()
-            && ((has_limit && may_trim()) || !log_.knows_start_time())))
+    if (holds_.has_copies() || (!log_.empty() && !log_.knows_start_time()))
       return trim_disk();
+    if (!log_.empty() && has_limit && may_trim()) {
+      auto age_ms = oldest_age_ms_max();
+      if (rules.limits_size() || gives_way()
+          || std::cmp_greater_equal(age_ms, rules.retention_age_ms))
+        return trim_disk();
+      wait_for_oldest(age_ms);
+    }
     holds_.report({}, {}, {});
     finish();
   }
@@ -162,13 +169,19 @@ private:
              : std::clamp(age_ms / 10, interval_ms_min, interval_ms_max);
   }
 
+  /// The first event's wall time bounds its age, so most idle channels need not
+  /// read the disk. @pre `log_.knows_start_time()`
+  uint64_t oldest_age_ms_max() const {
+    return storage::age_ms({.log = {}, .wall = log_.start_time_bound()},
+                           host_.time());
+  }
+
   /// If only the age counts, nothing can go before the oldest event expires. An
   /// idle channel still checks now and then, in case the wall clock is set.
-  void wait_for_oldest(const trim_plan& plan) {
+  void wait_for_oldest(uint64_t age_ms) {
     auto left_ms
-      = host_.settings().retention_age_ms - static_cast<int64_t>(plan.age_ms);
-    if (!host_.settings().limits_size() && due_ms_ != 0
-        && plan.stored_at.value != 0)
+      = host_.settings().retention_age_ms - static_cast<int64_t>(age_ms);
+    if (!host_.settings().limits_size() && due_ms_ != 0)
       due_ms_
         = std::max(due_ms_, host_.now_ms() + std::min(left_ms, wait_ms_max));
   }
@@ -229,7 +242,8 @@ private:
     if (rules.keep_from)
       rules.keep_from = consumed_;
     ask_for_plan(rules, [this, rules](const trim_plan& due) {
-      wait_for_oldest(due);
+      if (due.stored_at.value != 0)
+        wait_for_oldest(due.age_ms);
       if (!gives_way())
         return plan_strict_limits(rules, {due, due, {}});
       ask_for_plan(rules_without_copies(), [=, this](const trim_plan& tail) {

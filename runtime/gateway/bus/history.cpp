@@ -76,8 +76,10 @@ private:
     ends_.clear();
     for (const auto& log : *logs) {
       auto key = log.info.namespace_name + '/' + log.info.name;
-      ends_[key] = log.end.value;
-      if (!log.info.name.starts_with("queues/")) // Its exchange has counted it.
+      if (log.end.value > 0)
+        ends_[key] = log.end.value;
+      // A queue's exchange has counted its messages.
+      if (log.published > 0 && !log.info.name.starts_with("queues/"))
         meter_.add(key, {log.info.namespace_name, log.published});
     }
     auto known = std::exchange(replays_, {});
@@ -158,23 +160,25 @@ private:
 
 void traffic_meter::add(const std::string& actor,
                         const namespace_traffic& counters) {
-  const auto& before = before_[actor];
   // A counter that has fallen far belongs to an actor that has started again.
   // A queue only takes back the deliveries that no consumer has seen.
-  auto growth = [&](uint64_t namespace_traffic::* field) {
-    auto now = counters.*field;
-    return now < before.*field / 2 ? now : now - std::min(now, before.*field);
+  auto growth = [](uint64_t before, uint64_t now) {
+    return now < before / 2 ? now : now - std::min(now, before);
   };
+  auto& last = actors_[actor];
   add_traffic(sums_[counters.name], {{},
-                                     growth(&namespace_traffic::published),
-                                     growth(&namespace_traffic::delivered),
-                                     growth(&namespace_traffic::failures),
+                                     growth(last.published, counters.published),
+                                     growth(last.delivered, counters.delivered),
+                                     growth(last.failures, counters.failures),
                                      counters.lag});
-  now_[actor] = counters;
+  last = {counters.published, counters.delivered, counters.failures, interval_};
 }
 
 traffic_list traffic_meter::finish(int64_t interval_ms) {
-  before_ = std::exchange(now_, {});
+  std::erase_if(actors_, [this](const auto& actor) {
+    return actor.second.interval != interval_;
+  });
+  ++interval_;
   auto weight = [](const namespace_traffic& x) {
     return x.published + x.delivered + x.failures + x.lag;
   };

@@ -46,8 +46,15 @@ public:
   traffic_list finish(int64_t interval_ms);
 
 private:
-  std::unordered_map<std::string, actors::namespace_traffic> before_;
-  std::unordered_map<std::string, actors::namespace_traffic> now_;
+  struct last_counters {
+    uint64_t published = 0;
+    uint64_t delivered = 0;
+    uint64_t failures = 0;
+    uint64_t interval = 0;
+  };
+
+  std::unordered_map<std::string, last_counters> actors_;
+  uint64_t interval_ = 0;
   std::map<std::string, actors::namespace_traffic> sums_;
 };
 
