@@ -110,6 +110,21 @@ def add_channels(node: servers.Eventd, count: int,
     for_each(node, range(count), create)
 
 
+def add_pairs(node: servers.Eventd, channels: int) -> None:
+    """Every second channel gets an event, and forwards it to the next one."""
+    def subscribe(client: Client, i: int) -> None:
+        client.create(f"{servers.API}/default/subscriptions",
+                      servers.subscription(
+                          f"s{i}", f"c{i}",
+                          f"http://{node.address}/default/c{i + 1}"))
+
+    for_each(node, range(channels), lambda client, i: client.create(
+        CHANNELS, servers.channel(f"c{i}")))
+    firsts = range(0, channels - 1, 2)
+    for_each(node, firsts, subscribe)
+    for_each(node, firsts, lambda client, i: client.publish(i, batch(i, 1)))
+
+
 def add_busy_channels(node: servers.Eventd, count: int, events: int) -> None:
     """The windows are long, so that they are full on a slow machine, too."""
     add_channels(node, count, "PT1H")
