@@ -208,8 +208,8 @@ private:
       return unnamed_value(header_, 1);
     // Several rows might as well be the first ones of a table with one column.
     has_doubtful_title = touches_header
-                         && ((titles > 1 && title.cells.size() < 3)
-                             || may_be_header(title, ahead_.front()));
+                         && (titles > 1 ? title.cells.size() < 3
+                                        : may_be_header(title, ahead_.front()));
     return name_columns(ahead_.empty() ? csv_row{} : ahead_.front());
   }
 
@@ -219,9 +219,12 @@ private:
       return cell.text.find_first_of("0123456789") != std::string::npos;
     };
     for (auto [name, value] : std::views::zip(header_.cells, first.cells))
-      if (!has_digit(name) && has_digit(value))
+      if (has_digit(value)
+          && (!has_digit(name)
+              || value.text.find_first_not_of("0123456789.,+- ")
+                   == std::string::npos))
         return false;
-    return !title.cells[0].text.contains(' ') || looks_padded();
+    return !title.cells[0].text.contains(' ') || format.is_padded;
   }
 
   result<void> name_columns(const csv_row& first) {
@@ -322,10 +325,10 @@ csv_trial try_format(text_input& input, csv_format format) {
   if (!format.is_padded && table.looks_padded())
     return try_format(
       input, {format.delimiter, format.has_quoting, /*is_padded=*/true});
+  auto may_be_one_column = table.has_doubtful_title && table.titles > 1;
   auto has_columns
-    = table.has_columns()
-      && (!table.has_doubtful_title || done || table.records > 1);
-  if (table.has_doubtful_title)
+    = table.has_columns() && (!may_be_one_column || done || table.records > 1);
+  if (may_be_one_column || (table.has_doubtful_title && done))
     done = bad_line(
       table.titles + 1,
       "it is unclear whether this is the header, below a title; put "

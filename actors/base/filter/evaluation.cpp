@@ -29,12 +29,15 @@ value written_number(evaluation& run, Number x) {
                       run.join({}, {buffer.data(), end}));
 }
 
-value value_of_string(std::string_view text) {
+value value_of_string(evaluation& run, std::string_view text) {
   if (!text.starts_with(huge_number_mark))
     return {type::string, 0, text};
   auto written = text.substr(huge_number_mark.size());
+  if (!run.spend(written.size()))
+    return {};
   auto number = std::strtod(std::string{written}.c_str(), nullptr);
-  if (std::isnan(number) || std::abs(number) < 0x1p63)
+  if (written.find_first_not_of("0123456789+-.eE") != written.npos
+      || std::abs(number) < 0x1p63)
     return {type::string, 0, text};
   return {type::decimal, number, written};
 }
@@ -43,7 +46,7 @@ value value_of_json(evaluation& run, simdjson::dom::element x) {
   using json_type = simdjson::dom::element_type;
   switch (x.type()) {
   case json_type::STRING:
-    return value_of_string(x.get_string().value_unsafe());
+    return value_of_string(run, x.get_string().value_unsafe());
   case json_type::BOOL:
     return {type::boolean, x.get_bool().value_unsafe() ? 1.0 : 0.0};
   case json_type::INT64:

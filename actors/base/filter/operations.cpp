@@ -201,10 +201,13 @@ value among(evaluation& run, const node& x) {
   auto has_null = false;
   for (const auto& element : list) {
     auto candidate = run.of(element);
-    if (take_null(run))
+    if (take_null(run)) {
       has_null = true;
-    else if (is_same(run, candidate, left))
+    } else if (is_same(run, candidate, left)) {
+      if (left.is != type::string && is_padded(left.text))
+        run.padded_number = x.operands.data();
       return truth(true);
+    }
   }
   return has_null ? run.fail(error_kind::null) : truth(false);
 }

@@ -67,6 +67,8 @@ it('an erase takes one customer, and shows a misspelt name', async (s) => {
   // With spaces it is SQL, which casts "042" to 42.
   has(await erase('data.customer = 42'), { code: 6, out: /offset 1: data.customer is a text with a leading zero/ });
   has(await s.get('channels/c/events'), [{ id: '1' }]);
+  await s.publish([{ ...event(5), data: { phone: '+4915112345678' } }]);
+  has(await erase('data.phone IN (4915112345678)'), { code: 6, out: /data.phone is a text with/ });
 });
 
 it('a number beyond 64 bits hides no field, and is found exactly', async (s) => {

@@ -65,6 +65,7 @@ TEST_CASE("a table is read as its program has meant it", "[eventctl][csv]") {
         {"a\nx\nc;d\ny\n", "{'a':'x'}{'a':'c;d'}{'a':'y'}"},
         {"Sales\nMarch\n\na;b\n1;2\n", "{'a':'1','b':'2'}"},
         {"Sales\na;b\n1;2\n", "{'a':'1','b':'2'}"},
+        {"Sales\nQ1,Q2\n10,20\n", "{'Q1':'10','Q2':'20'}"},
         {"Our staff,\na,b\nAnn,Paris\n", "{'a':'Ann','b':'Paris'}"},
         {"a,b\n", ""}}) {
     INFO(text);
@@ -88,6 +89,7 @@ TEST_CASE("unclear CSV is refused with its line", "[eventctl][csv]") {
         {"a\nx\nred;green\nblue;black\n",
          "line 3: it is unclear whether this is the header"},
         {"full name\nDoe, Jo\nRoe, Al\n", "line 2: it is unclear whether this"},
+        {"Staff\na;b\nAnn;Paris;x\nBob;Oslo\n", "line 3: column 3 has a value"},
         {"name,\nAnn,Paris\nBob,Oslo\n", "line 2: it is unclear whether this"},
         {"a\tb\n1\t\"big\n2\t\"\"\n3\t27\"\n", "line 2: it is unclear whether"},
         {glued, "line 2: it is unclear whether this quote is data"}}) {
