@@ -68,8 +68,7 @@ private:
     return cesql::print(*run.padded_number)
            + " is a text with a leading zero or plus sign, which equals the "
              "number only by a cast; write KEY=VALUE without spaces for "
-             "exactly "
-             "that value";
+             "exactly that value";
   }
 
   event_filter filter_;
