@@ -175,7 +175,11 @@ TEST_CASE("a whole event is not sent as the data of another",
 
 TEST_CASE("what a file of events does not need is told, and no reason to stop",
           "[eventctl][publish]") {
-  auto server = answering(202, "");
+  // The import first looks for events that the channel has already.
+  fake_server server{[](const auto& request) {
+    auto is_read = request.method_string() == "GET";
+    return fake_server::reply{fake_server::answer(is_read ? 404 : 202, "")};
+  }};
   auto x = run(server,
                {"publish", "a/b", "--ndjson", "-", "--type", "t",
                 "--content-type", "application/cloudevents+json"},
