@@ -259,6 +259,9 @@ test('failed events beyond the 10 000 with details are counted, listed and resen
   has(await at.get('channels/c/trace?id=10004'), { subscriptions: [{ state: 'failed' }] });
   has(await at.patch('Subscription', 's', { spec: { subscriber: { uri } } }), { status: 200 });
   has(await at.http('POST', `${list}/retry`), { body: { retried: 10_299 } });
+  // With a sanitizer, all of them take longer than one wait.
+  for (const left of [8000, 6000, 4000, 2000])
+    await figures(at, { failed: (count) => count <= left });
   await figures(at, { failed: 0, pending: 0 });
   await until(() => at.get(at.pathOf('Channel', 'to')), { status: { eventd: { storedEvents: 10_299 } } });
 });
