@@ -175,10 +175,12 @@ TEST_CASE("a whole event is not sent as the data of another",
 
 TEST_CASE("what a file of events does not need is told, and no reason to stop",
           "[eventctl][publish]") {
-  // The import first looks for events that the channel has already.
+  // The import looks for stored events on a second connection, which this
+  // server takes only when the first has ended.
   fake_server server{[](const auto& request) {
     auto is_read = request.method_string() == "GET";
-    return fake_server::reply{fake_server::answer(is_read ? 404 : 202, "")};
+    return fake_server::reply{fake_server::answer(is_read ? 404 : 202, ""),
+                              is_read};
   }};
   auto x = run(server,
                {"publish", "a/b", "--ndjson", "-", "--type", "t",
