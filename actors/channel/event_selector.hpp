@@ -4,9 +4,7 @@
 #pragma once
 
 #include <algorithm>
-#include <memory>
 
-#include "actors/base/filter/evaluation.hpp"
 #include "actors/base/filter/filter.hpp"
 #include "actors/base/protocol/erase.hpp"
 #include "storage/model/try.hpp"
@@ -23,8 +21,6 @@ public:
     if (!selection.filter.empty()) {
       auto filter = EVENTD_TRY(event_filter::parse(selection.filter));
       selector.filter_ = std::move(filter);
-      auto root = EVENTD_TRY(cesql::parse(selector.filter_.text()));
-      selector.root_ = std::make_shared<const cesql::node>(std::move(root));
     }
     return selector;
   }
@@ -41,13 +37,10 @@ public:
     if (!offsets_.empty()
         && (!at || !std::ranges::binary_search(offsets_, at->value)))
       return false;
-    auto [verdict, why] = filter_.takes_all()
-                            ? std::pair{filter_verdict::match, std::string{}}
-                            : filter_.explain(event, &names_);
-    if (verdict == filter_verdict::match && root_) {
-      why = doubt_about(event);
-      verdict = why.empty() ? verdict : filter_verdict::error;
-    }
+    auto [verdict, why]
+      = filter_.takes_all()
+          ? std::pair{filter_verdict::match, std::string{}}
+          : filter_.explain(event, &names_, /*is_strict=*/true);
     if (verdict == filter_verdict::error && !filter_.rules_out(event)
         && tally_.filter_errors++ == 0)
       tally_.filter_error
@@ -58,21 +51,7 @@ public:
   }
 
 private:
-  /// SQL casts "0042" to 42, but they may well be two customers, and an erase
-  /// cannot be undone.
-  std::string doubt_about(const event_view& event) const {
-    cesql::evaluation run{event};
-    run.boolean(*root_);
-    if (!run.padded_number)
-      return "";
-    return cesql::print(*run.padded_number)
-           + " is a text with a leading zero or plus sign, which equals the "
-             "number only by a cast; write KEY=VALUE without spaces for "
-             "exactly that value";
-  }
-
   event_filter filter_;
-  std::shared_ptr<const cesql::node> root_; ///< Null without a filter.
   std::vector<uint64_t> offsets_;
   erase_tally tally_;
   name_census names_;

@@ -272,10 +272,17 @@ std::string event_filter::problem_with(const event_view& event) const {
 }
 
 std::pair<filter_verdict, std::string>
-event_filter::explain(const event_view& event, name_census* names) const {
+event_filter::explain(const event_view& event, name_census* names,
+                      bool is_strict) const {
   cesql::evaluation run{event};
   bool is_match = takes_all() || run.boolean(compiled_->root);
   auto verdict = conclude(run, is_match, event, names);
+  if (is_strict && verdict == filter_verdict::match && run.padded_number)
+    return {filter_verdict::error,
+            cesql::print(*run.padded_number)
+              + " is a text with a leading zero or plus sign, which equals "
+                "the number only by a cast; write KEY=VALUE without spaces "
+                "for exactly that value"};
   return {verdict, verdict == filter_verdict::error ? problem_after(run) : ""};
 }
 

@@ -75,8 +75,11 @@ public:
   std::string problem_with(const event_view& event) const;
 
   /// Returns the verdict, and the problem if that is an error.
-  std::pair<filter_verdict, std::string>
-  explain(const event_view& event, name_census* names = nullptr) const;
+  /// @param is_strict a match is an error if it has cast "0042" to 42. They may
+  ///   be two customers, and an erase cannot be undone
+  std::pair<filter_verdict, std::string> explain(const event_view& event,
+                                                 name_census* names = nullptr,
+                                                 bool is_strict = false) const;
 
   bool matches(const event_view& event) const {
     return takes_all() || evaluate(event) == filter_verdict::match;
