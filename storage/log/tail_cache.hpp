@@ -9,6 +9,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include <boost/container/deque.hpp>
+#include <boost/container/options.hpp>
+
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
 
@@ -48,13 +51,18 @@ private:
     size_t bytes;
   };
 
+  /// Most channels have few batches here, and a block of std::deque has 0.5 KB.
+  using batch_queue = boost::container::deque<
+    event_batch, void,
+    boost::container::deque_options<boost::container::block_size<2>>::type>;
+
   void evict();
 
   const size_t bytes_max_;
   mutable std::mutex mutex_;
   size_t bytes_ = 0;
   std::deque<place> order_; ///< Oldest first.
-  std::unordered_map<channel_id, std::deque<event_batch>> channels_;
+  std::unordered_map<channel_id, batch_queue> channels_;
   std::unordered_map<shard_id, raft_index> settled_;
 };
 

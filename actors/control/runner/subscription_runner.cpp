@@ -147,8 +147,8 @@ result<resolved_subscription> resolve(const controller_core& core,
         + "' are not in Kafka or NATS"};
   if (log)
     EVENTD_TRY(check_start(manifest.spec, *log, document));
-  auto made
-    = resolve(manifest, log ? &log->delivery : nullptr, core.finder(document));
+  auto made = resolve(manifest, log ? log->delivery.get() : nullptr,
+                      core.finder(document));
   made.channel_known = known;
   made.channel_exists = log != nullptr;
   if (made.spec.start == start_kind::latest)

@@ -85,7 +85,9 @@ std::unique_ptr<const log_part> log_of(const stored_object& x,
   made->opened = is_true_at(document, "status.eventd.opened");
   made->rank = x.kind->rank;
   made->settings = manifest->settings;
-  made->delivery = std::move(manifest->delivery);
+  if (manifest->delivery.any || manifest->delivery.ordering)
+    made->delivery
+      = std::make_unique<const delivery_fields>(std::move(manifest->delivery));
   return made;
 }
 

@@ -38,7 +38,8 @@ struct log_part {
   bool opened = false; ///< Its shards have applied `open_channel`.
   uint8_t rank = 0;    ///< The rank of its kind.
   channel_settings settings;
-  delivery_fields delivery; ///< Inherited by its Subscriptions.
+  /// Inherited by its Subscriptions. Null if it sets none, as most do.
+  std::unique_ptr<const delivery_fields> delivery;
   std::unique_ptr<const engine_binding>
     engine; ///< Null: eventd has the events.
 
