@@ -390,15 +390,12 @@ task<result<bool>> backend::edit_user(std::string name, user_change change) {
 }
 
 task<result<void>> backend::set_login(amqp_user& user, bool is_new,
-                                      const json::object& entry,
-                                      bool keeps_password) const {
+                                      const json::object& entry) const {
   user.tags = actors::strings_in(entry.if_contains("tags"));
   if (const auto* flag = entry.if_contains("loopback_only"))
     user.is_loopback_only = flag->get_bool();
   else if (is_new)
     user.is_loopback_only = user.name == "guest";
-  if (keeps_password && !is_new)
-    co_return result<void>{};
   auto text
     = [&](std::string_view key) { return std::string{string_at(entry, key)}; };
   EVENTD_CO_ASSIGN(auto hash, co_await shared().authority.passwords.hash_for(

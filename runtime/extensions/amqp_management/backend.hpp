@@ -95,8 +95,7 @@ public:
 
   /// Gives `user` the tags and the password of the entry.
   task<result<void>> set_login(actors::amqp_user& user, bool is_new,
-                               const json::object& entry,
-                               bool keeps_password = false) const;
+                               const json::object& entry) const;
 
   task<result<bool>> put_policy(const json::object& entry, bool is_operator);
 

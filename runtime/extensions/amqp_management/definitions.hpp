@@ -73,7 +73,6 @@ struct import_report {
   std::vector<std::string> left_out; ///< Each names the thing, and says why.
   /// The first of them that refers to something that the definitions lack.
   std::string broken = {};
-  bool has_all_users = true;
 };
 
 /// Adds and updates, and deletes nothing. It logs what it leaves out. Users

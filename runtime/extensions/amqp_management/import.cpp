@@ -1,18 +1,15 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <fstream>
-
 #include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
 #include "actors/base/text/utf8.hpp"
 #include "actors/objects/registry/registry.hpp"
-#include "runtime/base/config/directories.hpp"
 #include "runtime/extensions/amqp_management/backend.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
+#include "runtime/extensions/amqp_management/import_record.hpp"
 #include "storage/model/try.hpp"
-#include "storage/rocks/own_files.hpp"
 
 namespace eventd::runtime::management {
 
@@ -96,9 +93,7 @@ public:
 
   /// After a failure, the next call does only the rest. So it does not undo
   /// what an operator has changed since.
-  /// @param keeps_passwords users that exist have the given ones already
-  task<result<import_report>> run(bool keeps_passwords) {
-    keeps_passwords_ = keeps_passwords;
+  task<result<import_report>> run() {
     auto ok = to_.hub().members.all_speak(actors::feature::amqp_management,
                                           "definitions");
     if (ok)
@@ -115,10 +110,8 @@ public:
       report_.left_out.push_back(std::to_string(unnamed_) + " more");
     while (logged_ < report_.left_out.size())
       spdlog::warn("definitions: left out {}", report_.left_out[logged_++]);
-    if (!ok) {
-      report_.has_all_users = false; // They may change before the next call.
+    if (!ok)
       co_return ok.error();
-    }
     log_summary();
     auto report = report_;
     for (const auto& [argument, owners] : ignored_) {
@@ -347,7 +340,7 @@ private:
   /// it has an old password, which would get them too.
   task<result<void>> set_login(amqp_user& user, bool is_new,
                                const json::object& entry) {
-    auto ok = co_await to_.set_login(user, is_new, entry, keeps_passwords_);
+    auto ok = co_await to_.set_login(user, is_new, entry);
     has_local_guest_ |= user.is_loopback_only
                         && !entry.contains("loopback_only")
                         && user.name == "guest";
@@ -355,7 +348,6 @@ private:
       co_return ok;
     note("the password of " + title_of("user", entry) + ": " + ok.error().detail
          + "; so it cannot log in yet");
-    report_.has_all_users = false; // Each start must warn again.
     co_return result<void>{};
   }
 
@@ -406,7 +398,6 @@ private:
       if (done && !wanted.barred.contains(string_at(*x, "vhost")))
         ++imported_[x->contains("exchange") ? "topic_permissions"
                                             : "permissions"];
-    report_.has_all_users &= done || !wanted.login;
     auto ok = wanted.login ? judge("user", *wanted.login, done)
                            : judge("permissions",
                                    {{"user", actors::to_stored(name)}}, done);
@@ -436,7 +427,6 @@ private:
 
   backend& to_;
   const definitions& given_;
-  bool keeps_passwords_ = false;
   std::set<const json::object*> finished_; ///< Imported or left out.
   size_t logged_ = 0;
   bool has_local_guest_ = false;
@@ -451,51 +441,21 @@ private:
   std::set<std::pair<std::string_view, std::string_view>> omitted_;
 };
 
-/// Returns one slow hash of the given passwords and the stored hashes. It is
-/// `before` if none has changed, which saves a slow hash for each user.
-task<result<std::string>>
-digest_of_logins(backend& to, const definitions& given, std::string before) {
-  EVENTD_CO_ASSIGN(auto stored, co_await to.users());
-  std::string text = given.is_seed ? "seed" : ""; // It may have been skipped.
-  for (const auto& entry : given.lists.at("users")) {
-    text += json::serialize(entry);
-    for (const auto& user : std::ranges::equal_range(
-           stored, bytes_at(entry, "name"), {}, &amqp_user::name))
-      text += user.password_hash;
-  }
-  co_return co_await to.shared().authority.passwords.hash_for({text}, before);
-}
-
 task<result<void>> import_file(backend& to, const definitions& given,
                                importer& work) {
-  constexpr auto off_this_thread = 2 * actors::filter_turn_steps;
-  // An error only costs time, or lets a seed return once all users are deleted.
-  auto path = to.shared().options.data_dir + "/IMPORTED_LOGINS";
-  std::string before;
-  co_await to.bus().compute(
-    off_this_thread, [&] { std::ignore = read_whole_file(path, before); });
-  auto is_same = false;
-  if (!before.empty())
-    if (auto digest = co_await digest_of_logins(to, given, before))
-      is_same = *digest == before;
+  EVENTD_CO_ASSIGN(auto record, co_await import_record::find(to, given));
   auto rights = to.shared().authority.now().rights;
   if (given.is_seed && !rights)
     co_return failure{ec::not_ready, "the node does not know the users yet"};
-  result<import_report> report;
-  if (given.is_seed && (!before.empty() || rights->has_logins()))
+  if (given.is_seed && (record.has_any || rights->has_logins())) {
     spdlog::info(
       "the default user is only for new data, so users stay as they are");
-  else
-    report = co_await work.run(is_same);
-  if (!report)
-    co_return report.error();
-  if (!is_same && report->has_all_users
-      && (given.is_seed || given.lists.at("users").size() > 2))
-    if (auto digest = co_await digest_of_logins(to, given, {}))
-      co_await to.bus().compute(off_this_thread, [&] {
-        if (storage::move_if_foreign(path))
-          std::ofstream{path} << *digest;
-      });
+  } else if (record.is_unchanged) {
+    spdlog::info("definitions: the file is unchanged since its import");
+  } else {
+    EVENTD_CO_TRY(co_await work.run());
+  }
+  EVENTD_CO_TRY(co_await record.store(to));
   if (!given.is_seed)
     co_await warn_of_others(to, given);
   co_return co_await await_users(to);
@@ -506,7 +466,7 @@ task<result<void>> import_file(backend& to, const definitions& given,
 task<result<import_report>> import_definitions(backend& to,
                                                const definitions& given) {
   importer work{to, given};
-  co_return co_await work.run(false);
+  co_return co_await work.run();
 }
 
 task<> import_at_start(io_worker& worker, wire_protocol& amqp,

@@ -4,6 +4,7 @@
 // What the management API and definitions do beyond the comparison in moved.test.mjs.
 
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import test from 'node:test';
 
 import { run } from '../support/client_tools.mjs';
@@ -177,6 +178,22 @@ test('each import tells of typos, and a start of what the file lacks', async (t)
     await until(() => node.log, line);
 });
 
+test('a restart brings back no user or password, until the file changes', async (t) => {
+  const definitions = (...more) => ({ users: ['boss', 'left', 'leaked', ...more].map((name) => ({ name, password: 'old', tags: 'administrator' })) });
+  const flags = importing(t, definitions());
+  const node = await launchManaged(t, flags);
+  const logins = () => Promise.all(['left:old', 'leaked:old', 'leaked:new'].map((login) => apiAt(node.apiUrl, login)('GET whoami')));
+  const boss = apiAt(node.apiUrl, 'boss:old');
+  has(await boss('DELETE users/left'), { status: 204 });
+  has(await boss('PUT users/leaked', { password: 'new', tags: 'administrator' }), { status: 204 });
+  writeFileSync(flags[1], JSON.stringify(definitions(), null, 2));
+  await stop(node, 'SIGKILL').then(node.start);
+  has(await logins(), [{ status: 401 }, { status: 401 }, { status: 200 }]);
+  writeFileSync(flags[1], JSON.stringify(definitions('more')));
+  await stop(node, 'SIGTERM').then(node.start);
+  has(await logins(), [{ status: 200 }, { status: 200 }, { status: 401 }]);
+});
+
 test('the export of a running broker loses no user or queue, and brings no temporary one', async (t) => {
   const queue = (name, more) => ({ name, vhost: '/', durable: true, auto_delete: false, arguments: { 'x-queue-mode': 'lazy' }, ...more });
   const queues = [
@@ -263,9 +280,6 @@ test('the first client finds all, a restart writes nothing, and an export import
   await restart();
   assert.equal(changes(), before);
   assert.deepEqual((await api('GET definitions')).body, body);
-  has(await api('PUT users/shop', { password: 'other', tags: '' }), { status: 204 });
-  await restart();
-  has(await api('GET whoami'), { status: 200 });
   const copy = await launchManaged(t, importing(t, body));
   assert.deepEqual((await apiAt(copy.apiUrl, 'shop:secret')('GET definitions')).body, body);
 });
