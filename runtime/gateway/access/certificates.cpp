@@ -212,13 +212,70 @@ std::vector<std::string> hosts_of_machine() {
   return made;
 }
 
+namespace {
+
+void free_certificate_list(STACK_OF(X509) * list) {
+  sk_X509_free(list);
+}
+
+bool is_valid_for(X509* certificate, const std::string& host) {
+  return X509_check_ip_asc(certificate, host.c_str(), 0) == 1
+         || X509_check_host(certificate, host.data(), host.size(), 0, nullptr)
+              == 1;
+}
+
+} // namespace
+
+std::string problem_of_chain(const std::string& chain) {
+  auto all = read_certificates(chain).value();
+  ssl_ptr<X509_STORE, X509_STORE_free> trusted{X509_STORE_new()};
+  ssl_ptr<STACK_OF(X509), free_certificate_list> others{sk_X509_new_null()};
+  ssl_ptr<X509_STORE_CTX, X509_STORE_CTX_free> check{X509_STORE_CTX_new()};
+  X509_STORE_add_cert(trusted.get(), all.back().get());
+  for (const auto& certificate : all)
+    sk_X509_push(others.get(), certificate.get());
+  if (X509_STORE_CTX_init(check.get(), trusted.get(), all.front().get(),
+                          others.get())
+      != 1)
+    return "it cannot be checked";
+  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
+  if (X509_verify_cert(check.get()) == 1)
+    return "";
+  auto error = X509_STORE_CTX_get_error(check.get());
+  std::string which = X509_STORE_CTX_get_error_depth(check.get()) == 0
+                        ? "the certificate"
+                        : "an issuer in its chain";
+  if (error == X509_V_ERR_CERT_HAS_EXPIRED)
+    return which + " has expired";
+  if (error == X509_V_ERR_CERT_NOT_YET_VALID)
+    return which + " is not valid yet";
+  return which + " is invalid: " + X509_verify_cert_error_string(error);
+}
+
+std::string problem_of_renewal(const std::string& old_chain,
+                               const std::string& new_chain,
+                               const std::vector<std::string>& hosts) {
+  auto before = read_certificates(old_chain).value();
+  auto now = read_certificates(new_chain).value();
+  auto host = certified_host(old_chain, hosts);
+  if (is_valid_for(before[0].get(), host) && !is_valid_for(now[0].get(), host))
+    return "the certificate is not valid for " + host
+           + ", unlike the one in use; to change the name, restart eventd";
+  // Clients have the root, but no intermediate.
+  if (now.size() == 1 && before.size() > 1
+      && X509_self_signed(before[1].get(), /*verify_signature=*/0) != 1
+      && X509_check_issued(before[1].get(), now[0].get()) == X509_V_OK)
+    return "the certificate of its issuer is missing from the file";
+  return "";
+}
+
 std::string certified_host(const std::string& chain,
                            const std::vector<std::string>& hosts) {
   auto all = read_certificates(chain).value();
   auto* x = all.at(0).get();
   for (const auto& host : hosts)
-    if (X509_check_ip_asc(x, host.c_str(), 0) == 1
-        || X509_check_host(x, host.data(), host.size(), 0, nullptr) == 1)
+    if (is_valid_for(x, host))
       return host;
   ssl_ptr<GENERAL_NAMES, GENERAL_NAMES_free> names{static_cast<GENERAL_NAMES*>(
     X509_get_ext_d2i(x, NID_subject_alt_name, nullptr, nullptr))};

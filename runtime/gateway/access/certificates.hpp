@@ -53,6 +53,18 @@ std::vector<std::string> hosts_of_machine();
 std::string certified_host(const std::string& chain,
                            const std::vector<std::string>& hosts);
 
+/// Returns why clients would refuse a server with this chain now, or "". It
+/// trusts the chain's last certificate.
+/// @pre the text has at least one certificate
+std::string problem_of_chain(const std::string& chain);
+
+/// Returns why clients that accept the old chain would refuse the new one,
+/// although it has no problem of its own, or "".
+/// @param hosts as for `certified_host`
+std::string problem_of_renewal(const std::string& old_chain,
+                               const std::string& new_chain,
+                               const std::vector<std::string>& hosts);
+
 /// Returns the certificate that a client must trust to accept this chain. It is
 /// empty if the system trusts the chain already.
 std::string anchor_of(const std::string& chain);

@@ -242,14 +242,20 @@ result<void> key_files::take_certificate(const texts& files) {
     return own.error();
   auto made = EVENTD_TRY(make_server_context(
     own->chain, own->key, files.size() > 2 ? &files[2] : nullptr));
-  if (X509_cmp_current_time(
-        X509_get0_notAfter(read_certificates(own->chain)->front().get()))
-      < 0) {
-    if (!chain_.empty())
-      return failure{ec::invalid_config, "the certificate has expired"};
-    // The node starts anyway, because deliveries and the cluster need it.
-    spdlog::warn("{} has expired; clients will refuse it", config_.tls_cert);
+  // A refused file is tried again, so an early one is used once it is valid.
+  auto problem = problem_of_chain(own->chain);
+  if (!chain_.empty() && problem_of_chain(chain_).empty()) {
+    if (problem.empty() && !config_.tls_cert.empty())
+      problem = problem_of_renewal(chain_, own->chain, hosts_);
+    if (!problem.empty())
+      return failure{ec::invalid_config, problem};
   }
+  // The node starts anyway, because deliveries and the cluster need it.
+  if (!problem.empty())
+    spdlog::warn("clients will refuse {}, because {}",
+                 config_.tls_cert.empty() ? "the node's certificate"
+                                          : config_.tls_cert,
+                 problem);
   node_.change_trust([&](trust& x) {
     x.tls = made;
     x.anchor = anchor_of(own->chain);

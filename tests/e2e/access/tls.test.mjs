@@ -157,11 +157,16 @@ it('a new certificate is used when its key is there, and connections stay', asyn
   await assert.rejects(start(), /eventd ended/);
   replaceFile(first.keyFile, second.key);
   await until(shown, 'second');
-  const expired = authority.issue('/CN=expired', { usage: 'serverAuth', seconds: -60 });
-  replaceFile(first.certFile, expired.cert);
-  replaceFile(first.keyFile, expired.key);
-  await until(() => at.node.log, /has expired/);
-  has(await shown(), 'second');
+  for (const [options, why] of [
+    [{ seconds: -60 }, /has expired/], [{ startsIn: 1800 }, /is not valid yet/],
+    [{ usage: 'clientAuth' }, /purpose/], [{ host: 'DNS:other.example' }, /not valid for 127.0.0.1/],
+  ]) {
+    const bad = authority.issue('/CN=bad', { usage: 'serverAuth', ...options });
+    replaceFile(first.certFile, bad.cert);
+    replaceFile(first.keyFile, bad.key);
+    await until(() => at.node.log, why);
+    has(await shown(), 'second');
+  }
   has(await session.begin({ op: 'watch', group: at.group }), { op: 'presence' });
 });
 

@@ -84,14 +84,14 @@ export function newAuthority(t) {
     [any]
     commonName = optional
     organizationName = optional\n`);
-  const issue = (subject, { usage = 'clientAuth', seconds = 3600 } = {}) => {
+  const issue = (subject, { usage = 'clientAuth', seconds = 3600, startsIn = -3600 * 24 * 365, host = 'IP:127.0.0.1' } = {}) => {
     const name = randomUUID();
-    const end = new Date(inSeconds(seconds) * 1000).toISOString().replace(/[-T:]|\.000/g, '');
+    const [start, end] = [startsIn, seconds].map((x) => new Date(inSeconds(x) * 1000).toISOString().replace(/[-T:]|\.000/g, ''));
     writeFileSync(join(cwd, 'index'), '');
     request(name, subject,
-      `-out csr -addext extendedKeyUsage=${usage} -addext subjectAltName=IP:127.0.0.1`);
+      `-out csr -addext extendedKeyUsage=${usage} -addext subjectAltName=${host}`);
     openssl('ca -batch -notext -config ca.cnf -name own -cert ca.crt -keyfile ca.key -rand_serial '
-      + `-preserveDN -startdate 20200101000000Z -enddate ${end} -outdir . -in csr -out ${name}.crt`);
+      + `-preserveDN -startdate ${start} -enddate ${end} -outdir . -in csr -out ${name}.crt`);
     return pair(name);
   };
   return { ...pair('ca'), issue };
