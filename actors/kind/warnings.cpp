@@ -33,7 +33,7 @@ struct idle_key {
 constexpr std::string_view no_injection = "create the Broker yourself";
 constexpr std::string_view no_pods = "eventd needs no pods to deliver events";
 constexpr std::string_view no_ingress
-  = "each Service answers to its host on all of eventd's listeners";
+  = "each Service answers to its hosts on all of eventd's listeners";
 constexpr auto idle_keys = std::to_array<idle_key>({
   {"eventing.knative.dev/injection", no_injection},
   {"knative-eventing-injection", no_injection},
@@ -51,7 +51,6 @@ constexpr auto idle_keys = std::to_array<idle_key>({
   {"keda.autoscaling.knative.dev/", no_pods},
   {"queue.sidecar.serving.knative.dev/", "eventd needs no sidecar"},
   {"networking.knative.dev/", no_ingress},
-  {"serving.knative.dev/visibility", no_ingress},
   {"serving.knative.dev/rollout",
    "move the requests in steps with spec.traffic"},
   {"bindings.knative.dev/exclude", "a SinkBinding binds all its subjects"},
@@ -97,7 +96,8 @@ struct warning_finder {
   void look_at_keys(const json::object& document, const std::string& path) {
     for (const auto& [key, x] : object_at(document, path))
       for (const auto& [prefix, why] : warning_parts::idle_keys)
-        if (key.starts_with(prefix) && x != "disabled")
+        if (key.starts_with(prefix) && x != "disabled"
+            && !(key.ends_with("/visibility") && path == "metadata.labels"))
           found.push_back(path + '[' + std::string{key}
                           + "] has no effect: " + std::string{why});
   }

@@ -34,6 +34,7 @@ struct served_host {
   int64_t timeout_ms = 0; ///< How long an event may take there; 0: unknown.
   std::string sink = {};  ///< The URL to which a transform sends, if any.
   std::vector<uint16_t> unserved_ports = {}; ///< Of a `v1` Service.
+  bool is_cluster_local = false; ///< It has no host below `--domain`.
 
   /// Returns the resource whose `proxy` a sender must be allowed.
   std::string_view resource() const {

@@ -35,6 +35,7 @@ host_entry host_entry_of(const stored_object* x) {
                    x->kind == &event_transform_kind,
                    static_cast<int64_t>(number_at(own, "timeoutMs")),
                    std::string{string_at(own, "sink")}}};
+  made.to.is_cluster_local = is_cluster_local(*document);
   if (x->kind == &service_kind) {
     made.to.key = deployment_kind.key(space, deployment_of(*document));
     made.to.unserved_ports = unserved_ports_of(*document);

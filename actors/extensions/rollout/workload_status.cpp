@@ -27,8 +27,11 @@ std::string taken_host(const history& past) {
 }
 
 std::string public_url_of(const history& past, const std::string& tag) {
-  return "http://" + tag + (tag.empty() ? "" : "-")
-         + std::string{string_at(past.document, "metadata.name")} + '.'
+  auto label = tag + (tag.empty() ? "" : "-")
+               + std::string{string_at(past.document, "metadata.name")};
+  if (is_cluster_local(past.document))
+    return "http://" + cluster_host_of(past.document, label);
+  return "http://" + label + '.'
          + std::string{string_at(past.document, "metadata.namespace")} + '.'
          + past.in.allowed.domain;
 }
@@ -122,6 +125,16 @@ condition traffic_moved(const workload_facts& facts, const char* type) {
 }
 
 } // namespace
+
+bool is_cluster_local(const json::object& object) {
+  const auto& labels = object_at(object, "metadata.labels");
+  for (const auto* key :
+       {"networking.knative.dev/visibility", "serving.knative.dev/visibility"})
+    if (const auto* value = labels.if_contains(key);
+        value && *value == "cluster-local")
+      return true;
+  return false;
+}
 
 std::string cluster_host_of(const json::object& object,
                             std::string_view label) {

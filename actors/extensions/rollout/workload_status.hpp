@@ -48,4 +48,7 @@ result<workload_spec> running_spec(const history& past);
 std::string cluster_host_of(const json::object& object,
                             std::string_view label = {});
 
+/// Whether Knative's visibility label denies it a public host.
+bool is_cluster_local(const json::object& object);
+
 } // namespace eventd::actors

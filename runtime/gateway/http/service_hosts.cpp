@@ -58,7 +58,9 @@ service_hosts::find(std::string_view host) const {
   if (labels.empty() || !running)
     return std::nullopt;
   auto found = running->find(std::string{labels}.append(".svc"));
-  if (found && found->is_job)
+  auto is_public = !ascii::iequals(
+    host.substr(labels.size() + 1, cluster_domain.size()), cluster_domain);
+  if (found && (found->is_job || (found->is_cluster_local && is_public)))
     return std::nullopt;
   return found;
 }

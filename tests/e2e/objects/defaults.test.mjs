@@ -127,7 +127,7 @@ it('what is stored without effect gets a warning each time, and their number is 
     ['InMemoryChannel', { metadata: { annotations: { 'eventing.knative.dev/scope': 'namespace' } } }, /scope\] has no effect/],
     ['Trigger', { spec: { subscriber, filter: { attributes: { a: 'b' } }, filters: [{ cesql: 'a' }] } },
       /spec.filter has no effect/],
-    ['Service', { metadata: { labels: { 'networking.knative.dev/visibility': 'cluster-local' } } }, /visibility\] has no effect/],
+    ['Service', { metadata: { annotations: { 'networking.knative.dev/ingress.class': 'kourier' } } }, /ingress.class\] has no effect/],
     ['Sequence', { spec: { steps: [subscriber], channelTemplate: template('NatssChannel') } }, /NatssChannel has no effect/],
   ]) {
     assert.match(warningOf(await s.post(kind, kind.toLowerCase(), fields)), why);

@@ -92,6 +92,19 @@ async function sinkUrlFor(scene, sink, name = 'sender') {
 const open = onOneNode('a Service on a node that checks nobody',
   ['--program-dir', programs, '--public-url', 'http://events.own.example.com']);
 
+open('has no public host while it is cluster-local', async (scene) => {
+  await startService(scene);
+  const label = (value) => scene.http('PATCH', `${services(scene)}/echo`,
+    { metadata: { labels: { 'networking.knative.dev/visibility': value } } }, { 'content-type': 'application/merge-patch+json' });
+  const inner = `echo.${scene.namespace}.svc.cluster.local`;
+  has(await label('cluster-local'), { status: 200, headers: { warning: undefined } });
+  await until(() => scene.get(`${services(scene)}/echo`), { status: { url: `http://${inner}` } });
+  has(await visit(scene), { status: 404 });
+  has(await visit(scene, '/', { headers: { host: inner } }), { status: 200 });
+  await label(null);
+  await until(() => visit(scene), { status: 200 });
+});
+
 open('gets every method and path, and only at its own host', async (scene) => {
   await startService(scene);
   const host = hostOf(scene);
