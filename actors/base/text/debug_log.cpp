@@ -9,21 +9,40 @@
 
 namespace eventd {
 
+namespace {
+
+/// It also takes a URL with a slip, such as "https:/host" or "user:word@host".
+std::string word_without_secrets(std::string_view word) {
+  auto slashes = std::min(word.find(":/"), word.find("//"));
+  auto at = word.rfind('@');
+  if (slashes == word.npos && (at == word.npos || word.find(':') > at))
+    return std::string{word};
+  auto begin = slashes < at
+                 ? std::min(word.find_first_not_of(":/", slashes), word.size())
+                 : 0;
+  std::string safe{word.substr(0, begin)};
+  auto end = std::min(word.find_first_of("/?#", begin), word.size());
+  // A password may have a slash, and a path an @. So neither side is safe.
+  if (at != word.npos && at > end
+      && word.substr(begin, end - begin).contains(':'))
+    return safe + "...";
+  auto authority = word.substr(begin, end - begin);
+  return safe.append(authority.substr(authority.rfind('@') + 1));
+}
+
+} // namespace
+
 std::string without_url_secrets(std::string_view text) {
-  constexpr std::string_view separator = "://";
   std::string safe;
-  for (auto at = text.find(separator); at != text.npos;
-       at = text.find(separator)) {
-    safe += text.substr(0, at + separator.size());
-    text.remove_prefix(at + separator.size());
-    auto url = text.substr(0, text.find_first_of(" \""));
-    if (url.ends_with(':') || url.ends_with(',') || url.ends_with(';'))
-      url.remove_suffix(1);
-    text.remove_prefix(url.size());
-    auto authority = url.substr(0, url.find_first_of("/?#"));
-    safe += authority.substr(authority.rfind('@') + 1);
+  while (!text.empty()) {
+    auto word = text.substr(0, text.find_first_of(" \""));
+    if (word.ends_with(':') || word.ends_with(',') || word.ends_with(';'))
+      word.remove_suffix(1);
+    safe += word_without_secrets(word);
+    safe += text.substr(word.size(), 1);
+    text.remove_prefix(std::min(word.size() + 1, text.size()));
   }
-  return safe.append(text);
+  return safe;
 }
 
 std::string loggable(const failure& why, bool is_about_document) {

@@ -38,6 +38,17 @@ failure no_room_for_answer() {
                           "clients; see --memory-bytes-max"};
 }
 
+/// Returns the part of a refused path that cannot be a secret. After a slip, a
+/// webhook's token may follow a "&", a "%3F" or one more slash.
+/// @param names_log the path is that of a channel, Broker or queue
+std::string_view harmless_part(std::string_view path, bool names_log) {
+  path = path.substr(0, path.find_first_of("&;=%#@"));
+  auto first = path.substr(0, path.find('/', 1));
+  if (names_log || first == "/api" || first == "/apis" || first == "/v1")
+    return path;
+  return path.substr(0, path.find('/', first.size() + 1));
+}
+
 task<> send_nothing() {
   co_return;
 }
@@ -56,9 +67,15 @@ void http_session::log_answer(const failure* why) const {
     label.append(" to ").append(target_host().substr(0, path_bytes_max));
   else if (routed_.row && routed_.row->pattern.ends_with("/{item}/progress"))
     label.assign(method()).append(" ").append(routed_.row->pattern);
-  else if (routed_.row)
-    label.assign(method()).append(" ").append(request().path, 0,
-                                              path_bytes_max);
+  else if (routed_.row) {
+    auto path = status_ < 400
+                  ? request().path
+                  : harmless_part(request().path, !request().key.empty());
+    label.assign(method()).append(" ").append(path, 0, path_bytes_max);
+    if (path.size() < request().path.size()) // The error may quote the rest.
+      return log_at(level, "HTTP client {}: {}...: {}", caller_->address(),
+                    label, status_);
+  }
   // An error can quote a body only if the handler has read that.
   auto has_document = routed_.row && !routed_.row->takes_events
                       && request().subresource != "events"

@@ -16,6 +16,8 @@ TEST_CASE("a URL in the log has only its scheme and host", "[debug_log]") {
         {"to https://a:8/T0/key?x=1: refused", "to https://a:8: refused"},
         {"\"amqp://u:p@w@h/v\" and http://b#c", "\"amqp://h\" and http://b"},
         {"http://a?next=http://b/c", "http://a"},
+        {"https:/a/key https//a/key", "https:/a https//a"},
+        {"nats://u:p/w@h, u:p@h/v, jo@h", "nats://..., h, jo@h"},
         {"://", "://"}})
     CHECK(without_url_secrets(text) == shown);
 }
