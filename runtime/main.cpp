@@ -16,6 +16,7 @@
 
 #include "actors/base/text/debug_log.hpp"
 #include "runtime/base/config/config.hpp"
+#include "runtime/base/config/private_files.hpp"
 #include "runtime/base/config/resources.hpp"
 #include "runtime/base/config/systemd.hpp"
 #include "runtime/base/net/system_trust.hpp"
@@ -87,33 +88,22 @@ void warn_of_sandbox(const config& settings) {
       spdlog::warn("{} is not the directory that others see{}", path, advice);
 }
 
-/// eventd makes its directories private, but leaves one that exists as it is.
-void warn_of_open_directory(const std::string& path) {
-  using std::filesystem::perms;
-  std::error_code ignored;
-  auto status = std::filesystem::status(path, ignored);
-  // The set-group-ID bit shares it on purpose, as Kubernetes' fsGroup does.
-  auto unwanted = (status.permissions() & perms::set_gid) != perms::none
-                    ? perms::others_exec
-                    : perms::others_exec | perms::group_exec;
-  if (is_directory(status) && (status.permissions() & unwanted) != perms::none)
-    spdlog::warn(
-      "other users of this machine may be able to read the events and Secrets "
-      "in the data directory; to keep them out, run: chmod 700 {}",
-      path);
-}
-
-/// A backup has the keys of a node, but not the flags that secured it.
-void warn_of_open_restore(const config& settings) {
-  std::error_code ignored;
-  if (!settings.access.checks_callers
-      && std::filesystem::exists(settings.data_dir + "/access/admin.token",
-                                 ignored))
-    spdlog::warn(
-      "the backup is of a node that checked its callers, but this one does "
-      "not: anyone who reaches {} may read and change everything, also the "
-      "Secrets. Start it with the same flags as before, such as --tls",
-      settings.listen);
+/// The data has the keys of a node, but not the flags that secured it.
+eventd::result<void> check_stays_secured(const command_line& asked) {
+  const auto& settings = asked.settings;
+  if (settings.access.checks_callers || settings.insecure
+      || !was_secured(settings.data_dir))
+    return {};
+  return eventd::failure{
+    eventd::ec::invalid_config,
+    fmt::format(
+      "the data in {} is that of a node with authentication, but these flags "
+      "would serve it to anybody. Start eventd {}with its earlier flags, such "
+      "as --tls, or add --insecure",
+      settings.data_dir,
+      !asked.restore.empty() ? "without --restore, which has succeeded, and "
+      : asked.salvage        ? "without --salvage, which has succeeded, and "
+                             : "")};
 }
 
 #ifdef EVENTD_TCMALLOC
@@ -255,7 +245,8 @@ eventd::result<void> prepare_data(const command_line& asked,
     timespec no_wait{};
     return sigtimedwait(&signals, nullptr, &no_wait) > 0;
   };
-  warn_of_open_directory(path);
+  if (auto done = make_files_private(path); !done)
+    return done;
   if (asked.salvage || !asked.restore.empty())
     raise_file_limit();
   if (!asked.restore.empty()) {
@@ -338,8 +329,10 @@ int main(int argc, char** argv) {
     return refuse(advise_owner(done.error(), settings.data_dir));
   if (asked->restore_only || !asked->downgrade.empty())
     return 0;
-  if (!asked->restore.empty())
-    warn_of_open_restore(settings);
+  if (auto ok = check_stays_secured(*asked); !ok) {
+    auto code = refuse(ok.error());
+    return asked->salvage ? 0 : code;
+  }
   notify(settings.cluster ? "STATUS=opening the data, and joining the cluster"
                           : "STATUS=opening the data");
   auto node

@@ -143,7 +143,8 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
   text += url;
   if (outcome.hints.reason == attempt_reason::transform)
     text = outcome.error;
-  else if (outcome.hints.reason != attempt_reason::other)
+  else if (outcome.hints.reason != attempt_reason::other
+           && outcome.hints.reason != attempt_reason::forbidden_target)
     text += ": " + outcome.error;
   return start_and_end(text, limits::given_up_reason_bytes_max);
 }

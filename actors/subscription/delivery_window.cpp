@@ -632,6 +632,10 @@ event_fate delivery_window::on_failed(event_table::entry event,
                                       int64_t now_ms, bool is_hopeless) {
   auto leg = attempt.leg;
   ++totals_.attempts_failed;
+  if (attempt.reason == attempt_reason::forbidden_target) {
+    events_.schedule(event, now_ms + forbidden_target_retry_ms);
+    return event_fate::goes_on;
+  }
   events_.count_failure(event, outcome.status);
   if (leg == delivery_leg::subscriber && asks_to_stop(outcome.status))
     gone_ = true;

@@ -34,6 +34,10 @@ constexpr bool is_denial(int32_t status) {
 /// How long a denial is retried at most, unless the user has set a policy.
 inline constexpr int64_t denial_retry_ms = 3'600'000;
 
+/// How often an event asks again whether its target is allowed. That uses none
+/// of its attempts.
+inline constexpr int64_t forbidden_target_retry_ms = 5'000;
+
 /// An event that outlives the default retention gets at least this many
 /// attempts, so that a flaky subscriber can work off an old backlog.
 inline constexpr uint32_t old_event_attempts_min = 5;

@@ -199,21 +199,17 @@ TEST_CASE_METHOD(salvaged_node,
   CHECK_FALSE(fs::exists(kept));
 }
 
-TEST_CASE_METHOD(
-  salvaged_node,
-  "a new data directory is private, and an open one gets a warning",
-  "[system][salvage]") {
+TEST_CASE_METHOD(salvaged_node,
+                 "a new data directory is private, and a shared one has files "
+                 "for its group",
+                 "[system][salvage]") {
   CHECK(fs::status(data_dir()).permissions() == fs::perms::owner_all);
   fs::permissions(data_dir(), fs::perms::group_all | fs::perms::set_gid,
                   fs::perm_options::add);
-  for (auto is_open : {false, true}) {
-    if (is_open)
-      fs::permissions(data_dir(), fs::perms::others_exec,
-                      fs::perm_options::add);
-    start();
-    CHECK(has_logged("chmod 700") == is_open);
-    kill();
-  }
+  start();
+  auto rights = fs::status(fs::path{data_dir()} / "CURRENT").permissions();
+  CHECK((rights & fs::perms::group_read) != fs::perms::none);
+  CHECK((rights & fs::perms::others_all) == fs::perms::none);
 }
 
 TEST_CASE_METHOD(salvaged_node,

@@ -223,6 +223,7 @@ result<void> back_up_to_output(tools::http_client& server,
     return failure{ec::invalid_config,
                    "standard output is a terminal; send the backup into a "
                    "pipe, and in a container leave out -t"};
+  make_stdout_private();
   runtime::synced_file out;
   backup_download download{out};
   auto done = out.share(STDOUT_FILENO, "standard output");

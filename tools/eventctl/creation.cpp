@@ -147,6 +147,8 @@ result<void> store_object(const globals& shared, creation& x) {
     object = json::value{{"apiVersion", "v1"},
                          {"kind", "List"},
                          {"items", json::array{*x.companion, object}}};
+  if (x.what.name == "TokenRequest" && !is_dry)
+    make_stdout_private();
   if (shared.output == "json")
     std::cout << to_pretty_json(object);
   else if (shared.output == "yaml" || prints_manifest)

@@ -3,11 +3,13 @@
 
 #include "tools/eventctl/globals.hpp"
 
+#include <iostream>
+
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "runtime/gateway/bus/member_text.hpp"
 #include "tools/client/command_line.hpp"
-#include <iostream>
 
 namespace eventd::eventctl {
 
@@ -58,6 +60,13 @@ output_format format_of(const globals& x) {
 bool colors_of(const globals& x) {
   return !x.no_color && tools::environment("NO_COLOR").empty()
          && isatty(STDOUT_FILENO) != 0;
+}
+
+void make_stdout_private() {
+  struct stat file{};
+  if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode)
+      && ::fchmod(STDOUT_FILENO, file.st_mode & S_IRWXU) != 0)
+    std::cerr << "warning: other users may be able to read the output\n";
 }
 
 } // namespace eventd::eventctl

@@ -57,4 +57,8 @@ output_format format_of(const globals& x);
 /// `--no-color` is set.
 bool colors_of(const globals& x);
 
+/// Call it before printing a secret, because a shell usually creates a file
+/// that everybody can read.
+void make_stdout_private();
+
 } // namespace eventd::eventctl

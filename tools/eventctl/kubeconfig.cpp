@@ -90,14 +90,6 @@ result<tools::chosen_server> server_of_admin(tools::server_flags flags,
         "one started with --tls, and wait until it is ready"};
 }
 
-/// A shell usually creates a file that everybody can read.
-void make_stdout_private() {
-  struct stat file{};
-  if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode)
-      && ::fchmod(STDOUT_FILENO, file.st_mode & S_IRWXU) != 0)
-    std::cerr << "warning: other users may be able to read the token\n";
-}
-
 void warn_if_useless(const tools::url& address) {
   tools::client_options timeouts;
   timeouts.answer_timeout = timeouts.connect_timeout;

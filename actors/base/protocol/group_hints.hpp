@@ -33,7 +33,8 @@ enum class attempt_reason : uint8_t {
   loop,
   transform,
   redirect,
-  postponed
+  postponed,
+  forbidden_target ///< Nothing was sent, and only the operator can allow it.
 };
 
 /// What is known about the cause of a failed attempt.

@@ -38,7 +38,8 @@ void add_access_options(CLI::App& app, access_config& x) {
               "Directory of the audit log; default: DATA-DIR/audit");
 }
 
-result<void> check_access(access_config& x, bool is_local, bool insecure) {
+result<void> check_access(access_config& x, bool is_local, bool is_behind_proxy,
+                          bool insecure) {
   if (x.tls_cert.empty() != x.tls_key.empty())
     return bad_option("tls-cert", "must be set together with --tls-key");
   x.tls = x.tls || !x.tls_cert.empty();
@@ -61,7 +62,9 @@ result<void> check_access(access_config& x, bool is_local, bool insecure) {
       "listen", "this is not a loopback address; add --tls, or --tls-cert and "
                 "--tls-key, or turn authentication off with --insecure");
   x.checks_callers = !insecure && (x.tls || has_users);
-  x.checks_targets = (!is_local && !insecure) || !x.targets.empty();
+  x.checks_accounts = !insecure && !x.checks_callers;
+  x.checks_targets = (x.checks_callers && (!is_local || is_behind_proxy))
+                     || !x.targets.empty();
   return {};
 }
 

@@ -39,6 +39,8 @@ struct access_config {
   // `check_access` sets these:
   bool checks_callers = false;
   bool checks_targets = false;
+  /// Without authentication, only trusted accounts of the machine get secrets.
+  bool checks_accounts = false;
 
   // These follow from the flags for AMQP:
   bool has_amqp = false; ///< It listens for AMQP or the management API.
@@ -52,6 +54,7 @@ void add_access_options(CLI::App& app, access_config& x);
 /// Checks that the options fit together. Reads no file.
 /// @param is_local true if the node listens only on loopback
 /// @errors `ec::invalid_config`, naming the flag
-result<void> check_access(access_config& x, bool is_local, bool insecure);
+result<void> check_access(access_config& x, bool is_local, bool is_behind_proxy,
+                          bool insecure);
 
 } // namespace eventd::runtime

@@ -117,8 +117,11 @@ result<void> check_listen(config& x) {
     EVENTD_TRY(
       read_listen("probe-listen", x.probe_listen, x.probe_host, x.probe_port));
   auto is_local = read_listen("listen", x.listen, x.host, x.port);
-  auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
-                     : is_local.error();
+  auto is_behind_proxy
+    = !x.web.public_url.empty() || !x.balancers.network_texts.empty();
+  auto ok = is_local
+              ? check_access(x.access, *is_local, is_behind_proxy, x.insecure)
+              : is_local.error();
   if (ok)
     ok = check_amqp(x);
   if (!ok || x.plain_listen.empty())

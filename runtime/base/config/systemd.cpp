@@ -99,9 +99,8 @@ std::string sandbox::advice_for_error(std::string_view error) const {
                        "ReadWritePaths=DIRECTORY");
   if (is_service && says("listen") && says("Permission denied"))
     return unit_advice("forbids ports below 1024",
-                       "AmbientCapabilities=CAP_NET_BIND_SERVICE, "
-                       "CapabilityBoundingSet=CAP_NET_BIND_SERVICE and "
-                       "PrivateUsers=no");
+                       "AmbientCapabilities=CAP_NET_BIND_SERVICE and "
+                       "CapabilityBoundingSet=CAP_NET_BIND_SERVICE");
   auto is_out_of_reach
     = says("No such file") || says("Permission denied") || says("be read");
   return is_out_of_reach ? advice_for_path(error) : "";

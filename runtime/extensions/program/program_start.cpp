@@ -20,10 +20,12 @@
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "runtime/base/config/private_files.hpp"
 #include "storage/model/words.hpp"
 
 /// glibc's other name for `clone`. ThreadSanitizer takes the usual one for a
@@ -99,6 +101,7 @@ int become_program(void* argument) {
     return 127;
   constexpr rlimit none{0, 0};
   ::setrlimit(RLIMIT_CORE, &none);
+  ::umask(inherited_umask);
   if (::dup2(x.input, STDIN_FILENO) < 0 || ::dup2(x.output, STDOUT_FILENO) < 0
       || ::dup2(x.output, STDERR_FILENO) < 0)
     return x.fail("open its output");

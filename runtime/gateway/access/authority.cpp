@@ -91,7 +91,8 @@ failure authority::refuse_target(audit_entry x, const http_url& url) {
   auto server = (url.is_tls ? "https://" : "http://") + url.authority;
   x.target = server;
   return {ec::forbidden,
-          server + " is not an allowed target (--allow-target)" + refused(x)};
+          server + " is not an allowed target; it needs --allow-target "
+            + url.authority + refused(x)};
 }
 
 result<void> authority::check_delivery(std::string_view namespace_name,

@@ -11,6 +11,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "runtime/gateway/access/certificates.hpp"
+#include "runtime/gateway/access/local_account.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::runtime::access {
@@ -65,6 +66,30 @@ bool caller::is_on_this_machine() const {
   boost::system::error_code ignored;
   return !is_forwarded_ && !is_proxy_ && !fixed_
          && net::ip::make_address(counted_as_, ignored).is_loopback();
+}
+
+bool caller::is_stranger() const {
+  if (!node_.options.config.checks_accounts)
+    return false;
+  if (!is_stranger_) {
+    auto owner = owner_of_client(ends_.first, ends_.second);
+    is_stranger_ = !owner || !is_trusted_account(*owner);
+  }
+  return *is_stranger_ || !is_on_this_machine();
+}
+
+result<void> caller::check_account(const action& what, std::string_view deed) {
+  if (!is_stranger())
+    return {};
+  failure why{ec::forbidden,
+              fmt::format("this eventd has no authentication, so only root, "
+                          "its own user and its group may {}; use sudo, or "
+                          "start eventd with --tls or --insecure",
+                          deed)};
+  auto entry = entry_for(what);
+  entry.reason = why.detail;
+  node_.refused(entry);
+  return why;
 }
 
 result<void> caller::identify(const result<credentials>& shown) {

@@ -4,18 +4,21 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "runtime/base/cloudevents/cloudevents.hpp"
+#include "runtime/base/net/net.hpp"
 #include "runtime/gateway/access/authority.hpp"
 #include "runtime/gateway/access/credentials.hpp"
 
 namespace eventd::runtime::access {
 
 /// The client of one connection: who it is in the current request, and what it
-/// may do. On a node that checks nobody, it may do everything, unless it has
-/// logged in as an AmqpUser. Every refusal goes to the audit log.
+/// may do. On a node without authentication, it may do everything, unless it
+/// has logged in as an AmqpUser, or `is_stranger`. Every refusal goes to the
+/// audit log.
 /// Threads: the I/O thread.
 class caller final : public cloudevents::sender {
 public:
@@ -45,6 +48,22 @@ public:
 
   /// The connection comes from a trusted proxy, even if that names no client.
   void note_proxy() { is_proxy_ = true; }
+
+  /// The two ends of a loopback connection, which tell the client's account.
+  void set_ends(const tcp::endpoint& client, const tcp::endpoint& server) {
+    ends_ = {client, server};
+  }
+
+  /// eventd itself has sent a request on this connection, for some user.
+  void note_delivery() { is_stranger_ = true; }
+
+  /// Whether the node has no authentication, and the client is not known to be
+  /// root, eventd's user or in its group. A stranger gets no secrets.
+  bool is_stranger() const;
+
+  /// @param deed what the caller wants to do: "take a backup"
+  /// @errors `ec::forbidden` if it `is_stranger`
+  result<void> check_account(const action& what, std::string_view deed);
 
   /// The connection itself proves who the client is.
   void fix_identity(identity who) {
@@ -153,6 +172,8 @@ private:
   std::string counted_as_;
   bool is_forwarded_ = false;
   bool is_proxy_ = false;
+  std::pair<tcp::endpoint, tcp::endpoint> ends_;
+  mutable std::optional<bool> is_stranger_; ///< Found out when it is needed.
   bool is_checked_ = node_.options.config.checks_callers;
   std::unique_ptr<password_login> login_; ///< Null without a password.
   SSL* const tls_;

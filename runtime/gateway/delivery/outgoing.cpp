@@ -320,6 +320,8 @@ delivery_outcome outcome_of(const failure& why) {
   if (why == ec::forbidden || why.reason == actors::port_is_closed
       || why.reason == actors::no_connection)
     out.hints.is_unreachable = true;
+  if (why == ec::forbidden)
+    out.hints.reason = actors::attempt_reason::forbidden_target;
   return out;
 }
 

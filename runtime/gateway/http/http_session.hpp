@@ -119,6 +119,11 @@ public:
   /// @errors `ec::forbidden`
   result<void> check_target(std::string_view url);
 
+  /// As `caller::is_stranger`, but eventd's own deliveries count as such too.
+  bool is_from_stranger();
+  /// As `caller::check_account`, for this request.
+  result<void> check_account(std::string_view deed);
+
   /// Checks that the caller still has its identity and its permissions. A POST
   /// that has waited calls this before it hands anything out.
   result<void> check_caller_again();

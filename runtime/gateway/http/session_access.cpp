@@ -218,6 +218,8 @@ result<void> http_session::authorize() {
                              {ec::forbidden, "the caller is anonymous"});
     return {};
   }
+  if (request().kind == &actors::secret_kind)
+    EVENTD_TRY(check_account("read or change a Secret"));
   auto ok = caller_->hold(action_, weak_from_this());
   const auto& below = action_.subresource;
   is_change_ = ok && below != "events" && below != "members" && below != "calls"
@@ -227,6 +229,20 @@ result<void> http_session::authorize() {
     is_change_ = ok.has_value();
   }
   return ok;
+}
+
+/// A delivery comes from eventd's user, but anybody may have chosen its URL. It
+/// cannot hide its User-Agent, because only a Secret can replace that.
+bool http_session::is_from_stranger() {
+  if (auto agent = header("user-agent");
+      agent == "eventd" || agent.starts_with("eventd/"))
+    caller_->note_delivery();
+  return caller_->is_stranger();
+}
+
+result<void> http_session::check_account(std::string_view deed) {
+  return is_from_stranger() ? caller_->check_account(action_, deed)
+                            : result<void>{};
 }
 
 result<void> http_session::check_target(std::string_view text) {

@@ -12,6 +12,7 @@
 #include "actors/objects/store/edit_wanted.hpp"
 #include "actors/source/kinds.hpp"
 #include "runtime/gateway/access/route_rights.hpp"
+#include "runtime/gateway/access/secret_uses.hpp"
 #include "runtime/gateway/access/token_secret.hpp"
 #include "runtime/gateway/kube/object_answers.hpp"
 #include "storage/model/try.hpp"
@@ -107,8 +108,11 @@ std::string login_of_sink(const actors::resource_kind& kind,
 bool needs_preview(http_session& session, const actors::object_request& x) {
   const auto& caller = *session.caller();
   const auto& kind = *session.request().kind;
-  if (!caller.is_checked() || caller.who().is_master()
-      || x.verb == actors::object_verb::remove)
+  if (x.verb == actors::object_verb::remove)
+    return false;
+  if (session.is_from_stranger())
+    return true;
+  if (!caller.is_checked() || caller.who().is_master())
     return false;
   return kind.group == actors::role_kind.group
          || access::may_lack_route_rights(caller, kind, x.namespace_name)
@@ -143,6 +147,14 @@ result<void> check_preview(http_session& session,
     if (!name.empty())
       EVENTD_TRY(caller.check(reading_secret(session, name)));
   return {};
+}
+
+result<void> check_secret_use(http_session& session, std::string_view text) {
+  auto document = EVENTD_TRY(actors::parse_document(text));
+  if (!access::may_pass_secret_on(*session.request().kind, document))
+    return {};
+  return session.check_account(
+    "write a ConfigMap, or an object that runs code or names a Secret");
 }
 
 /// Returns an object of the request's namespace, or null.
@@ -199,7 +211,15 @@ change_after_preview(http_session& session, actors::object_request change) {
   }
   auto is_dry = std::exchange(change.dry_run, true);
   auto preview = co_await session.bus().change_object(change);
-  EVENTD_CO_TRY(preview ? check_preview(session, *preview) : preview.error());
+  EVENTD_CO_TRY(preview);
+  if (session.is_from_stranger()) {
+    EVENTD_CO_TRY(check_secret_use(session, preview->body));
+    if (current) {
+      EVENTD_CO_TRY(check_secret_use(session, current->document()));
+    }
+  } else {
+    EVENTD_CO_TRY(check_preview(session, *preview));
+  }
   EVENTD_CO_TRY(access::check_routes(*session.caller(), *session.request().kind,
                                      preview->body, current.get()));
   if (session.request().kind == &actors::secret_kind) {

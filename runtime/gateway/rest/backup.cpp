@@ -15,6 +15,7 @@
 #include "runtime/cluster/backup/backup_maker.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 /// Streams a backup. Other threads read the disk, one piece at a time.
 namespace eventd::runtime {
@@ -84,6 +85,7 @@ result<void> admit_backup(http_session& session) {
       || !session.header("sec-fetch-site").empty())
     return failure{ec::forbidden,
                    "a web page may not take a backup; use eventctl backup"};
+  EVENTD_TRY(session.check_account("take a backup"));
   auto query = session.request().query;
   if (!query.empty() && query != without_majority_query
       && query != "withoutMajority=false")

@@ -74,6 +74,12 @@ client_connection::client_connection(accepted_socket x)
   ++(pod_ ? shared().pod_connections : shared().connections);
   if (x.is_trusted_proxy)
     caller_->note_proxy();
+  if (shared().options.access.checks_accounts) {
+    boost::system::error_code ignored;
+    auto own = socket_->raw().local_endpoint(ignored);
+    caller_->set_ends({plain_address(peer_.address()), peer_.port()},
+                      {plain_address(own.address()), own.port()});
+  }
   if (pod_) {
     const auto& [space, name, uid] = *pod_->from;
     auto who = access::identity_of(access::account_user(space, name));

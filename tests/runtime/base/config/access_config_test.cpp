@@ -14,9 +14,13 @@ TEST_CASE("a node beyond loopback needs TLS or --insecure", "[config]") {
   struct row {
     bool is_local, insecure, tls, has_tokens;
     std::string outcome; ///< What the node checks, or the refused flag.
+    bool is_behind_proxy = false;
   };
   const std::vector<row> rows{
-    {true, false, false, false, ""},
+    {true, false, false, false, "accounts"},
+    {true, false, false, false, "accounts", true},
+    {true, true, false, false, "", true},
+    {true, false, true, false, "callers targets", true},
     {true, false, false, true, "callers"},
     {false, false, true, false, "callers targets"},
     {false, true, false, false, ""},
@@ -27,9 +31,10 @@ TEST_CASE("a node beyond loopback needs TLS or --insecure", "[config]") {
     access_config made;
     made.tls = x.tls;
     made.token_file = x.has_tokens ? "tokens" : "";
-    auto ok = check_access(made, x.is_local, x.insecure);
+    auto ok = check_access(made, x.is_local, x.is_behind_proxy, x.insecure);
     std::string checks = made.checks_callers ? "callers" : "";
     checks += made.checks_targets ? " targets" : "";
+    checks += made.checks_accounts ? "accounts" : "";
     CHECK((ok ? checks : "--" + ok.error().field) == x.outcome);
   }
 }
