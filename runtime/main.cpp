@@ -45,9 +45,9 @@ void notify(const std::string& state) {
 int refuse(const eventd::failure& why) {
   auto advice = sandbox::of_this_process().advice_for_error(why.detail);
   // The error may quote a flag whose URL has a password.
-  auto text = why.detail.find('@') == std::string::npos
-                ? why.detail
-                : eventd::without_url_secrets(why.detail);
+  auto text = why.detail.contains('@') || why.detail.contains("://")
+                ? eventd::without_url_secrets(why.detail)
+                : why.detail;
   std::fprintf(stderr, "eventd: %s%s\n", text.c_str(), advice.c_str());
   return exit_refused;
 }
@@ -268,13 +268,13 @@ eventd::result<void> prepare_data(const command_line& asked,
 }
 
 /// In a cluster the others may not be there yet; requests wait for them.
-/// @returns false if a signal came first
+/// @returns false if a signal came first, or if it must not serve
 bool await_ready(const node& which, const sigset_t& signals) {
   std::string told;
   for (auto ready = which.is_ready(); !ready; ready = which.is_ready()) {
     if (std::exchange(told, ready.error().detail) != ready.error().detail)
       notify("STATUS=not ready: " + told);
-    if (took_while_waiting(signals))
+    if (which.has_joined_secured_cluster() || took_while_waiting(signals))
       return false;
   }
   return true;
@@ -297,6 +297,38 @@ void announce_ready(const config& settings, const std::string& url) {
                  settings.amqp_plain_listen);
   std::printf("ready %s\n", url.c_str());
   std::fflush(stdout);
+}
+
+void report_settings(const config& settings) {
+  report_memory(settings.memory_bytes_max);
+  if (settings.insecure)
+    spdlog::warn("--insecure: anyone who reaches {} may publish, read and "
+                 "change everything",
+                 settings.listen);
+  if (settings.access.checks_callers)
+    spdlog::info("callers need a token; for the administrator's, run: eventctl "
+                 "kubeconfig --admin --data-dir {}",
+                 settings.data_dir);
+}
+
+/// Serves until a signal comes, and returns the exit code.
+int run(node& started, const config& settings, const sigset_t& signals) {
+  if (await_ready(started, signals)) {
+    announce_ready(settings, started.url());
+    serve_until(signals, started.memory());
+  }
+  notify("STOPPING=1\nSTATUS=stopping");
+  started.leave_balancers([&] { return took(signals); });
+  auto must_not_serve = started.has_joined_secured_cluster();
+  spdlog::info("draining");
+  started.stop();
+  spdlog::info("stopped");
+  if (must_not_serve)
+    return refuse({eventd::ec::invalid_config,
+                   "the cluster has authentication, but this node would serve "
+                   "its data to anybody. Start it with the flags of the other "
+                   "nodes, such as --tls, or add --insecure"});
+  return 0;
 }
 
 } // namespace
@@ -343,23 +375,6 @@ int main(int argc, char** argv) {
     return refuse(advise_owner(settings.cluster ? node.error()
                                                 : advise_salvage(node.error()),
                                settings.data_dir));
-  report_memory(settings.memory_bytes_max);
-  if (settings.insecure)
-    spdlog::warn("--insecure: anyone who reaches {} may publish, read and "
-                 "change everything",
-                 settings.listen);
-  if (settings.access.checks_callers)
-    spdlog::info("callers need a token; for the administrator's, run: eventctl "
-                 "kubeconfig --admin --data-dir {}",
-                 settings.data_dir);
-  if (await_ready(**node, signals)) {
-    announce_ready(settings, (*node)->url());
-    serve_until(signals, (*node)->memory());
-  }
-  notify("STOPPING=1\nSTATUS=stopping");
-  (*node)->leave_balancers([&] { return took(signals); });
-  spdlog::info("draining");
-  (*node)->stop();
-  spdlog::info("stopped");
-  return 0;
+  report_settings(settings);
+  return run(**node, settings, signals);
 }

@@ -14,7 +14,7 @@ namespace {
 /// Each node keeps the runs of erased offsets in memory, four bytes each.
 constexpr uint64_t erased_runs_max = 4'194'304;
 
-/// Each expiry writes all keys again.
+/// An expiry goes through all keys.
 constexpr int64_t key_expiry_interval_ms = 10'000;
 
 } // namespace
@@ -50,8 +50,9 @@ void erase_gate::erase(const erase_request& request,
     promise.deliver(erase_answer{});
     return;
   }
-  erase_answer answer{{}, remember(request.keys)};
-  if (request.keys.empty())
+  auto is_needed = remember(request.keys);
+  erase_answer answer{{}, keys_.limit()};
+  if (!is_needed)
     return commit(ranges, answer, promise);
   store_keys([this, ranges, answer, promise](const caf::error& why) mutable {
     if (why)
@@ -61,24 +62,35 @@ void erase_gate::erase(const erase_request& request,
   });
 }
 
-uint64_t erase_gate::remember(const std::vector<erased_key>& keys) {
+bool erase_gate::remember(const std::vector<erased_key>& keys) {
   auto now = host_.time();
-  for (const auto& [key, offset, stored_ms] : keys) {
-    auto age_ms = now.wall.value - std::min(now.wall.value, stored_ms);
-    log_time logged_at{now.log.value - std::min(now.log.value, age_ms)};
-    keys_.add(key, log_offset{offset}, {logged_at, log_time{stored_ms}});
+  auto is_needed = false;
+  for (const auto& [key, offset, stored_ms, logged_ms] : keys) {
+    storage::channel_time stored{log_time{logged_ms}, log_time{stored_ms}};
+    if (auto wall_age_ms = now.wall.value - std::min(now.wall.value, stored_ms);
+        logged_ms == 0)
+      stored.log.value = now.log.value - std::min(now.log.value, wall_age_ms);
+    // Only the leader knows the age, because an outage does not count.
+    if (std::cmp_greater_equal(age_ms(stored, now),
+                               host_.settings().longest_window_ms()))
+      continue;
+    keys_.add(key, log_offset{offset}, stored);
+    is_needed = true;
   }
-  return keys_.limit();
+  return is_needed;
 }
 
 void erase_gate::store_keys(
   const std::function<void(const caf::error&)>& then) {
-  auto id = host_.info().id;
-  // CAF 0.17 needs an untyped handle for an answer without a value.
-  host_
-    .ask(caf::actor_cast<caf::actor>(host_.shard()), atom::commit_v,
-         cursor_commit{storage::erased_keys_row(id), id, keys_.encode(), true})
-    .then([then] { then({}); }, [then](const caf::error& why) { then(why); });
+  auto has_pages = host_.wiring().members.all_speak(feature::v0_15).has_value();
+  shared_bytes command{std::make_shared<const std::string>(
+    storage::encode(keys_.take_changes(host_.info().id, has_pages)))};
+  host_.ask(host_.shard(), atom::propose_v, std::move(command))
+    .then([then](const proposed&) { then({}); },
+          [this, then](const caf::error& why) {
+            keys_.touch_all();
+            then(why);
+          });
 }
 
 void erase_gate::commit(const std::vector<storage::offset_range>& ranges,

@@ -41,8 +41,8 @@ public:
 
 private:
   result<void> check(const erase_request& request) const;
-  /// Returns how many keys it has had to forget.
-  uint64_t remember(const std::vector<erased_key>& keys);
+  /// Returns whether any of the keys is still in the dedup window.
+  bool remember(const std::vector<erased_key>& keys);
   void store_keys(const std::function<void(const caf::error&)>& then);
   void commit(const std::vector<storage::offset_range>& ranges,
               erase_answer answer, promise_of<erase_answer> promise);

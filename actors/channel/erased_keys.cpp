@@ -33,29 +33,68 @@ erased_keys::erased_keys(std::string_view row) {
   }
   if (!in.ok())
     known_.clear();
+  if (!row.empty())
+    touch_all();
+}
+
+size_t erased_keys::page_of(const print_words& print) {
+  return print[0] / (UINT32_MAX / storage::erased_key_pages + 1);
+}
+
+void erased_keys::append_key(std::string& row, const print_words& print,
+                             const original& own) {
+  for (auto word : print)
+    storage::put_fixed(row, word);
+  for (auto number :
+       {own.at.value, own.stored.log.value, own.stored.wall.value})
+    storage::put_varint(row, number);
+}
+
+std::string erased_keys::encoded_secret() const {
+  std::string row;
+  if (!empty())
+    for (auto word : secret_)
+      storage::put_fixed(row, word);
+  return row;
 }
 
 std::string erased_keys::encode() const {
-  std::string row;
-  if (empty())
-    return row;
-  for (auto word : secret_)
-    storage::put_fixed(row, word);
-  for (const auto& [print, own] : known_) {
-    for (auto word : print)
-      storage::put_fixed(row, word);
-    for (auto number :
-         {own.at.value, own.stored.log.value, own.stored.wall.value})
-      storage::put_varint(row, number);
-  }
+  auto row = encoded_secret();
+  for (const auto& [print, own] : known_)
+    append_key(row, print, own);
   return row;
+}
+
+storage::put_cursors erased_keys::take_changes(channel_id channel,
+                                               bool has_pages) {
+  storage::put_cursors command{{{storage::erased_keys_row(channel), channel,
+                                 has_pages ? encoded_secret() : encode()}}};
+  if (!has_pages) {
+    touch_all();
+    return command;
+  }
+  for (size_t page = 0; page < changed_.size(); ++page) {
+    if (!changed_[page])
+      continue;
+    std::string row;
+    auto first = page * (UINT32_MAX / storage::erased_key_pages + 1);
+    for (auto key = known_.lower_bound({static_cast<uint32_t>(first), 0, 0});
+         key != known_.end() && page_of(key->first) == page; ++key)
+      append_key(row, key->first, key->second);
+    command.rows.push_back(
+      {storage::erased_keys_row(channel, page), channel, std::move(row)});
+  }
+  changed_.reset();
+  return command;
 }
 
 void erased_keys::add(std::string_view key, log_offset at,
                       storage::channel_time stored) {
   if (empty())
     secret_ = storage::draw_index_secret();
-  known_[words_of(fingerprint_of(key, secret_))] = {at, stored};
+  auto print = words_of(fingerprint_of(key, secret_));
+  known_[print] = {at, stored};
+  changed_.set(page_of(print));
 }
 
 uint64_t erased_keys::limit() {
@@ -65,18 +104,23 @@ uint64_t erased_keys::limit() {
   oldest.reserve(known_.size());
   for (auto entry = known_.begin(); entry != known_.end(); ++entry)
     oldest.push_back(entry);
-  std::ranges::sort(oldest, {}, [](auto entry) {
+  std::ranges::nth_element(oldest, oldest.end() - keys_max, {}, [](auto entry) {
     return std::pair{entry->second.stored.wall, entry->second.at};
   });
   oldest.resize(known_.size() - keys_max);
-  for (auto entry : oldest)
+  for (auto entry : oldest) {
+    changed_.set(page_of(entry->first));
     known_.erase(entry);
+  }
   return oldest.size();
 }
 
 bool erased_keys::expire(storage::channel_time now, int64_t window_ms) {
   auto is_old = [&](const auto& entry) {
-    return std::cmp_greater_equal(age_ms(entry.second.stored, now), window_ms);
+    if (std::cmp_less(age_ms(entry.second.stored, now), window_ms))
+      return false;
+    changed_.set(page_of(entry.first));
+    return true;
   };
   return std::erase_if(known_, is_old) > 0;
 }

@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <array>
+#include <bitset>
 #include <map>
 #include <optional>
 #include <string>
@@ -10,6 +12,8 @@
 
 #include "actors/channel/fingerprint.hpp"
 #include "storage/log/log_clock.hpp"
+#include "storage/state/command.hpp"
+#include "storage/state/removal_record.hpp"
 
 namespace eventd::actors {
 
@@ -21,12 +25,20 @@ public:
   /// Beyond this, the oldest are forgotten. So the row fits into a log entry.
   static constexpr size_t keys_max = 16'384;
 
-  /// Takes an empty or malformed row as one without keys.
+  /// Takes the rows of `take_changes`, joined. If they are malformed, it has no
+  /// keys.
   explicit erased_keys(std::string_view row = {});
 
   /// [16 secret], and for each key [12 fingerprint] and, as varints, its
   /// offset, log time and wall time. Returns "" if there are none.
   std::string encode() const;
+
+  /// Returns the rows that have changed. One has the secret, and the others the
+  /// keys, spread by their fingerprints. So an erase rewrites few earlier keys.
+  /// @param has_pages false: one row has all, as 0.14 expects
+  storage::put_cursors take_changes(channel_id channel, bool has_pages);
+  /// Call it if the changes may not have been stored.
+  void touch_all() { changed_.set(); }
 
   bool empty() const { return known_.empty(); }
 
@@ -50,8 +62,17 @@ private:
     storage::channel_time stored;
   };
 
+  using print_words = std::array<uint32_t, 3>;
+
+  static size_t page_of(const print_words& print);
+  static void append_key(std::string& row, const print_words& print,
+                         const original& own);
+  std::string encoded_secret() const;
+
   sip_words secret_ = {};
-  std::map<std::array<uint32_t, 3>, original> known_;
+  /// At first all, because 0.14 may have stored the keys.
+  std::bitset<storage::erased_key_pages> changed_;
+  std::map<print_words, original> known_;
 };
 
 } // namespace eventd::actors

@@ -32,7 +32,7 @@ public:
   /// Returns the counts since the last call.
   erase_tally take_tally() { return std::exchange(tally_, {}); }
 
-  /// @param at none for a delayed event
+  /// @param at none for a delayed event, or one that a source keeps
   bool selects(const event_view& event, std::optional<log_offset> at) {
     if (!offsets_.empty()
         && (!at || !std::ranges::binary_search(offsets_, at->value)))
@@ -43,9 +43,9 @@ public:
           : filter_.explain(event, &names_, /*is_strict=*/true);
     if (verdict == filter_verdict::error && !filter_.rules_out(event)
         && tally_.filter_errors++ == 0)
-      tally_.filter_error
-        = (at ? "offset " + std::to_string(at->value) : "a delayed event")
-          + ": " + why;
+      tally_.filter_error = (at ? "offset " + std::to_string(at->value)
+                                : "an event without an offset")
+                            + ": " + why;
     tally_.events += verdict == filter_verdict::match ? 1 : 0;
     return verdict == filter_verdict::match;
   }

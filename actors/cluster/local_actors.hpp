@@ -33,6 +33,9 @@ public:
   void set_membership(const caf::actor& x) { set(call_target::membership, x); }
   void set_reader(const caf::actor& x) { set(call_target::reader, x); }
   void set_eraser(const caf::actor& x) { set(call_target::eraser, x); }
+  void set_audit_reader(const caf::actor& x) {
+    set(call_target::audit_reader, x);
+  }
   void set_store(const caf::actor& x) { set(call_target::store, x); }
   void set_controller(const caf::actor& x) { set(call_target::controller, x); }
   void set_replicas(std::vector<caf::actor> xs);

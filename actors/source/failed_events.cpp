@@ -99,4 +99,19 @@ size_t forget_failed(source_position& position,
   return changes.size();
 }
 
+std::set<std::string> erase_stored(source_position& position,
+                                   event_selector& selector, bool is_dry_run) {
+  std::set<std::string> marks;
+  source_marks changes;
+  for (const auto& [mark, value] : position.parked())
+    if (auto event = stored_event(mark, value);
+        event && selector.selects(event->record[0], std::nullopt)) {
+      marks.insert(mark);
+      changes[mark] = "";
+    }
+  if (!is_dry_run)
+    advance_whole(position, changes);
+  return marks;
+}
+
 } // namespace eventd::actors

@@ -3,6 +3,9 @@
 
 #pragma once
 
+#include <set>
+
+#include "actors/channel/event_selector.hpp"
 #include <vector>
 
 #include "actors/base/protocol/inquiry.hpp"
@@ -35,5 +38,10 @@ resent_events resend_failed(source_position& position,
 
 /// Removes events from the list, and returns their number.
 size_t forget_failed(source_position& position, const inquiry_request& request);
+
+/// Removes the parked and failed events that the selector selects, unless it is
+/// a dry run. Returns their marks.
+std::set<std::string> erase_stored(source_position& position,
+                                   event_selector& selector, bool is_dry_run);
 
 } // namespace eventd::actors

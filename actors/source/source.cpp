@@ -444,8 +444,14 @@ private:
       return list_failed(position_, request);
     if (verb == list_waiting)
       return sender_.list_retrying(request);
-    if (verb == trace || verb > retry_waiting)
+    // Most erases find nothing here, and then need no write.
+    if (verb == erase && request.selection) {
+      auto found = erase_events(*request.selection, /*only_counts=*/true);
+      if (!found || request.selection->is_dry_run || found->erased.events == 0)
+        return to_caf(std::move(found));
+    } else if (verb == trace || verb > retry_waiting) {
       return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
+    }
     if (must_find_)
       return to_caf(
         failure{ec::not_ready, "the source is looking for its position"});
@@ -497,6 +503,8 @@ private:
   /// As in a subscription, `retry` and `drop` change a retrying event only if
   /// the request names no other event.
   result<inquiry_answer> change_events(const inquiry_request& request) {
+    if (request.verb == inquiry_verb::erase)
+      return erase_events(*request.selection, /*only_counts=*/false);
     inquiry_answer answer;
     if (request.verb == inquiry_verb::retry_waiting) {
       answer.changed = sender_.try_all_now(request.since_ms, request.until_ms);
@@ -506,7 +514,11 @@ private:
     auto drops = request.verb == inquiry_verb::drop;
     if (!request.is_only_waiting && drops) {
       answer.changed = forget_failed(position_, request);
-      sender_.forget(request.first, request.end);
+      sender_.forget([&](const outgoing_event& event) {
+        return is_failed_mark(event.mark)
+               && event.trouble->offset >= request.first
+               && event.trouble->offset < request.end;
+      });
     } else if (!request.is_only_waiting) {
       auto resent = resend_failed(position_, request);
       answer.changed = resent.selected;
@@ -516,6 +528,31 @@ private:
         && EVENTD_TRY(sender_.change_retrying(request.first, drops))) {
       answer.changed = 1;
       answer.state = event_state::retrying;
+    }
+    return answer;
+  }
+
+  result<inquiry_answer> erase_events(const erase_selection& selection,
+                                      bool only_counts) {
+    auto selector = EVENTD_TRY(event_selector::of(selection));
+    auto marks = erase_stored(position_, selector, only_counts);
+    inquiry_answer answer;
+    answer.erased = selector.take_tally();
+    auto is_erased
+      = [&](const outgoing_event& event) { return marks.contains(event.mark); };
+    if (!only_counts)
+      sender_.forget(is_erased);
+    if (const auto* outbox = sender_.outbox())
+      answer.total = outbox->count([&](const outgoing_event& event) {
+        return event.mark.empty()
+               && selector.selects(event.record[0], std::nullopt);
+      });
+    for (const auto& payload : payloads_) {
+      if (payload.events.empty())
+        continue;
+      auto batch = to_batch(payload.events, env_.order().overrides, "");
+      for (size_t i = 0; i < batch.size(); ++i)
+        answer.total += selector.selects(batch[i], std::nullopt) ? 1 : 0;
     }
     return answer;
   }

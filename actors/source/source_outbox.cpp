@@ -284,12 +284,16 @@ source_outbox::attempt_result source_outbox::give_up(log_offset at,
   return {fate, remove(at)};
 }
 
-void source_outbox::forget(uint64_t first, uint64_t end, int64_t now_ms) {
+size_t source_outbox::count(const event_test& counts) const {
+  return static_cast<size_t>(std::ranges::count_if(
+    events_, [&](const auto& each) { return counts(each.second.event); }));
+}
+
+void source_outbox::forget(const event_test& goes, int64_t now_ms) {
   std::vector<log_offset> tracked;
   for (auto& [at, each] : events_) {
     auto& event = each.event;
-    if (!is_failed_mark(event.mark) || event.trouble->offset < first
-        || event.trouble->offset >= end)
+    if (event.mark.empty() || !goes(event))
       continue;
     event.is_forgotten = true;
     if (window_.find(at))

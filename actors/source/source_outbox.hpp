@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -116,8 +117,11 @@ public:
   /// Does what follows the last attempt of a retrying event. It ignores an
   /// attempt that is still open.
   attempt_result give_up(log_offset at, int64_t now_ms);
-  /// Stops resending the failed events from offset `first` up to `end`.
-  void forget(uint64_t first, uint64_t end, int64_t now_ms);
+  using event_test = std::function<bool(const outgoing_event&)>;
+  /// Makes no further attempt for the stored events that pass the test.
+  void forget(const event_test& goes, int64_t now_ms);
+  /// Returns how many events pass the test.
+  size_t count(const event_test& counts) const;
 
   // -- parking events
 

@@ -143,7 +143,7 @@ public:
 
   /// Whether the source lists this event as failed if it is given up.
   bool keeps(const outgoing_event& event) const {
-    if (is_failed_mark(event.mark))
+    if (event.is_forgotten || is_failed_mark(event.mark))
       return !event.is_forgotten;
     return order_.keeps_failed && !order_.senders_retry && !event.origin_keeps;
   }
@@ -208,9 +208,9 @@ public:
     return true;
   }
 
-  void forget(uint64_t first, uint64_t end) {
+  void forget(const source_outbox::event_test& goes) {
     if (outbox_)
-      outbox_->forget(first, end, env_.now_ms());
+      outbox_->forget(goes, env_.now_ms());
   }
 
   /// Looks the log up each time, because it may have been replaced.

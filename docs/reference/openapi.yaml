@@ -2813,6 +2813,86 @@ paths:
         default:
           $ref: "#/components/responses/Error"
 
+  /v1/namespaces/{namespace}/receipts/{name}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - name: name
+        in: path
+        required: true
+        description: The id of the receipt.
+        schema:
+          type: string
+    get:
+      tags:
+        - Maintenance
+      operationId: getEraseReceipt
+      summary: Get the receipt of an earlier erase
+      description: eventd keeps the last 1 000 of a namespace, without their `filter`.
+      responses:
+        "200":
+          $ref: "#/components/responses/EraseReceipt"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        default:
+          $ref: "#/components/responses/Error"
+
+  /v1/audit:
+    get:
+      tags:
+        - Maintenance
+      operationId: readAuditLog
+      summary: Read a page of one node's audit log
+      parameters:
+        - name: node
+          in: query
+          description: Defaults to the node that receives the request.
+          schema:
+            type: integer
+            format: int32
+        - name: log
+          in: query
+          description: Defaults to `changes`.
+          schema:
+            type: string
+            enum:
+              - changes
+              - refusals
+        - name: since
+          in: query
+          description: The time of the earliest line.
+          schema:
+            type: string
+            format: date-time
+        - name: after
+          in: query
+          description: The `next` of the page before.
+          schema:
+            type: string
+      responses:
+        "200":
+          description: The page. Check `problem`.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AuditPage"
+              example:
+                node: 1
+                nodes:
+                  - 1
+                entries:
+                  - time: "2026-03-01T12:00:00.000Z"
+                    id: 6a1f0c9e27b4
+                    user: ann
+                    verb: delete
+                    resource: channels
+                    namespace: shop
+                    name: orders
+                    status: 200
+        "404":
+          $ref: "#/components/responses/NotFound"
+        default:
+          $ref: "#/components/responses/Error"
+
   /v1/reclaim:
     post:
       tags:
@@ -3791,6 +3871,42 @@ components:
         dryRun:
           type: boolean
           description: Only counts the events.
+        force:
+          type: boolean
+          description: Also erases in protected logs that the caller may update.
+        receipt:
+          type: string
+          description: >-
+            An id for the receipt, by which you can fetch it if the response is lost. It has up to 63
+            lower-case letters, digits and dashes. An id that was used before gets 409.
+    AuditPage:
+      type: object
+      required:
+        - node
+        - nodes
+        - entries
+      properties:
+        node:
+          type: integer
+          format: int32
+        nodes:
+          type: array
+          description: All nodes of the cluster.
+          items:
+            type: integer
+            format: int32
+        entries:
+          type: array
+          description: The lines of the audit log, the oldest first.
+          items:
+            type: object
+            additionalProperties: true
+        next:
+          type: string
+          description: Pass it as `after` for the next page. The last page has none.
+        problem:
+          type: string
+          description: Why the node's lines are missing.
     EraseReceipt:
       type: object
       required:
@@ -3806,6 +3922,17 @@ components:
         - problems
         - notReached
       properties:
+        id:
+          type: string
+          description: It is in the audit log too. A dry run has none.
+        forced:
+          type: boolean
+        notKept:
+          type: string
+          description: Why eventd could not keep a copy of the receipt.
+        shortened:
+          type: boolean
+          description: The copy that eventd keeps lacks a list that was too long.
         dryRun:
           type: boolean
         time:

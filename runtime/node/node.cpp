@@ -34,6 +34,7 @@
 #include "runtime/gateway/server/worker.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/kube_files.hpp"
+#include "runtime/node/secured_cluster.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/state/identity.hpp"
@@ -346,7 +347,13 @@ result<void> node::has_started() const {
   return {};
 }
 
+bool node::has_joined_secured_cluster() const {
+  return gateway_->first_worker().shared().is_secured;
+}
+
 result<void> node::has_roles() const {
+  if (gateway_->first_worker().shared().may_be_secured)
+    return server_shared::openness_unknown();
   if (settings_.access.checks_callers && !gateway_->authority().now().rights)
     return failure{ec::not_ready, "the node does not know the roles yet"};
   if (gateway_->first_worker().shared().is_importing)
@@ -443,6 +450,7 @@ void node::serve() {
     settings_.data_dir, database_.get(), system_.get(), shards_,
     link_ ? link_.handle() : caf::actor{}, map_, reserve_, queues_->members});
   wiring.erasers = [this] { return erasers(); };
+  wiring.audit_readers = [this] { return audit_readers(); };
   wiring.erases = [stats = stats_] { return stats->erases.load(); };
   if (usable_cores() < read_ahead::ample_cores)
     wiring.competing_events
@@ -451,8 +459,11 @@ void node::serve() {
   wiring.started = [this] { return has_started(); };
   wiring.is_behind = [map = map_] { return map->is_behind(); };
   wiring.version = EVENTD_VERSION;
-  gateway_->serve(std::move(wiring));
   auto& worker = gateway_->first_worker();
+  worker.shared().may_be_secured = cluster_ && settings_.access.checks_accounts;
+  gateway_->serve(std::move(wiring));
+  if (worker.shared().may_be_secured)
+    spawn(worker.context(), check_for_secured_cluster(worker));
   spawn(worker.context(),
         record_history(worker.bus(), history_, queues_->wall_ms));
 }

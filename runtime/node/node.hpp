@@ -69,6 +69,11 @@ public:
   /// Whether it can serve all requests, or why not. Any thread.
   result<void> is_ready() const;
 
+  /// Whether it has no authentication, unlike its cluster. It then serves
+  /// nobody.
+  /// @pre `stop` was not called.
+  bool has_joined_secured_cluster() const;
+
   actors::node_memory& memory() const { return *stats_->memory; }
 
   /// Where it serves: "http://127.0.0.1:8080".
@@ -117,6 +122,12 @@ private:
   void spawn_membership();
   void spawn_eraser();
   std::map<uint64_t, actors::eraser_actor> erasers() const;
+  std::map<uint64_t, actors::audit_reader_actor> audit_readers() const;
+  /// Returns a handle for each member.
+  template <class Handle>
+  std::map<uint64_t, Handle> on_all_nodes(const Handle& own,
+                                          actors::call_target kind) const;
+  void start_audit_reader();
   void report_disk();
   void serve();
   void hand_over();
@@ -160,6 +171,7 @@ private:
   actors::indexer_actor indexer_;
   actors::reclaimer_actor reclaimer_;
   actors::eraser_actor eraser_;
+  actors::audit_reader_actor audit_reader_;   ///< Null without an audit log.
   std::vector<actors::reader_actor> readers_; ///< For users.
   actors::reader_actor raft_reader_;          ///< For the replicas.
   actors::mender_actor mender_;               ///< Null: the node is alone.

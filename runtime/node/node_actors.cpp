@@ -445,18 +445,44 @@ void node::spawn_eraser() {
   eraser_ = system_->spawn(actors::eraser, std::move(wiring));
   locals_->set_eraser(caf::actor_cast<caf::actor>(eraser_));
   watch(eraser_, "the eraser");
+  start_audit_reader();
 }
 
-std::map<uint64_t, actors::eraser_actor> node::erasers() const {
-  std::map<uint64_t, actors::eraser_actor> all{{map_->self(), eraser_}};
+void node::start_audit_reader() {
+  const auto& audit = gateway_->authority().audit;
+  if (!audit.is_open())
+    return;
+  auto serve
+    = [](std::string folder) -> actors::audit_reader_actor::behavior_type {
+    return {[folder](actors::atom::read, bool is_for_refusals, int64_t since_ms,
+                     const std::string& after) {
+      return to_caf(
+        access::read_audit_page(folder, {is_for_refusals, since_ms, after}));
+    }};
+  };
+  audit_reader_ = system_->spawn<caf::detached>(serve, audit.folder());
+  locals_->set_audit_reader(caf::actor_cast<caf::actor>(audit_reader_));
+}
+
+template <class Handle>
+std::map<uint64_t, Handle> node::on_all_nodes(const Handle& own,
+                                              actors::call_target kind) const {
+  std::map<uint64_t, Handle> all{{map_->self(), own}};
   if (cluster_)
     for (const auto& x : cluster_->nodes())
       if (x.member && x.node != map_->self())
-        all[x.node]
-          = caf::actor_cast<actors::eraser_actor>(actors::make_forwarder(
-            *system_, {map_, locals_, link_.handle()},
-            actors::call_address{x.node, actors::call_target::eraser}));
+        all[x.node] = caf::actor_cast<Handle>(
+          actors::make_forwarder(*system_, {map_, locals_, link_.handle()},
+                                 actors::call_address{x.node, kind}));
   return all;
+}
+
+std::map<uint64_t, actors::eraser_actor> node::erasers() const {
+  return on_all_nodes(eraser_, actors::call_target::eraser);
+}
+
+std::map<uint64_t, actors::audit_reader_actor> node::audit_readers() const {
+  return on_all_nodes(audit_reader_, actors::call_target::audit_reader);
 }
 
 void node::end_actors() {
@@ -474,6 +500,7 @@ void node::end_actors() {
   queues_ = nullptr;
   router_ = {};
   end(eraser_);
+  end(audit_reader_);
   end(membership_);
   end(controller_);
   end(supervisor_);

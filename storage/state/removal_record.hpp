@@ -50,6 +50,13 @@ inline std::string erased_keys_row(channel_id channel) {
   return std::string{erased_keys_prefix} + std::to_string(channel.value);
 }
 
+/// That row has the secret, and the keys are spread over so many more rows.
+inline constexpr size_t erased_key_pages = 256;
+
+inline std::string erased_keys_row(channel_id channel, size_t page) {
+  return erased_keys_row(channel) + '/' + std::to_string(page);
+}
+
 inline constexpr std::string_view seal_prefix = "sealed/";
 
 /// Names the cursor row that a log has once its channel has moved.

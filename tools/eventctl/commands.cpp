@@ -54,7 +54,7 @@ void add_commands(tools::command app, globals& shared) {
   add("Group commands", {add_members, add_call, add_work, add_drain});
   add("Queue commands", {add_queue_commands});
   add("Administration commands",
-      {add_cluster, add_move, add_backup, add_reclaim, add_log_level,
+      {add_cluster, add_move, add_backup, add_reclaim, add_audit, add_log_level,
        add_kubeconfig});
   add("Other commands", {add_about});
 }

@@ -95,6 +95,9 @@ void add_reclaim(tools::command app, const globals& shared);
 /// `log-level [LEVEL]`
 void add_log_level(tools::command app, const globals& shared);
 
+/// `audit`: the audit logs of all nodes.
+void add_audit(tools::command app, const globals& shared);
+
 /// Adds `kubeconfig`, which prints a kubeconfig for kubectl.
 void add_kubeconfig(tools::command app, const globals& shared);
 

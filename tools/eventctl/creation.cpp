@@ -147,8 +147,15 @@ result<void> store_object(const globals& shared, creation& x) {
     object = json::value{{"apiVersion", "v1"},
                          {"kind", "List"},
                          {"items", json::array{*x.companion, object}}};
-  if (x.what.name == "TokenRequest" && !is_dry)
+  if (x.what.name == "TokenRequest" && !is_dry) {
     make_stdout_private();
+    auto listed = text_at(object, {"status", "name"});
+    if (listed.empty())
+      std::cerr << "warning: this token is not listed, and cannot be revoked "
+                   "on its own\n";
+    else
+      std::cerr << "to revoke it: eventctl delete token " << listed << '\n';
+  }
   if (shared.output == "json")
     std::cout << to_pretty_json(object);
   else if (shared.output == "yaml" || prints_manifest)

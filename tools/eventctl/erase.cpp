@@ -10,6 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/text/token.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"
@@ -31,6 +32,8 @@ struct erase_options {
   std::string subject;
   std::string filter;
   std::vector<std::string> offsets;
+  std::string receipt; ///< The id of an earlier one, which it only prints.
+  bool is_forced = false;
   bool is_dry_run = false;
   bool is_confirmed = false;
 };
@@ -43,6 +46,8 @@ result<json::object> selection_of(const erase_options& options) {
     auto sql = EVENTD_TRY(tools::filter_sql(options.filter));
     selection["filter"] = sql;
   }
+  if (options.is_forced)
+    selection["force"] = true;
   json::array offsets;
   for (std::string_view text : options.offsets) {
     auto has_epoch = text.find(':') != text.npos;
@@ -167,6 +172,11 @@ void print_receipt(std::ostream& out, const json::value& receipt) {
       << (is_dry_run ? "" : " at " + text_at(receipt, {"time"}))
       << "; searched " << counted(count_at(receipt, "logsSearched"), "log")
       << '\n';
+  if (auto id = text_at(receipt, {"id"}); !id.empty())
+    out << "receipt: " << tools::printable(id) << '\n';
+  if (auto why = text_at(receipt, {"notKept"}); !why.empty())
+    out << "eventd could not keep a copy of it: " << tools::printable(why)
+        << '\n';
   if (auto filter = text_at(receipt, {"filter"}); !filter.empty())
     out << "filter: " << tools::printable(filter) << '\n';
   if (const auto* offsets = find_at(receipt, {"offsets"}))
@@ -198,9 +208,33 @@ bool asks_and_confirms(const json::value& plan) {
   return line == "yes" || line == "yes\r";
 }
 
+exit_code show_receipt(const globals& shared,
+                       const result<json::value>& receipt) {
+  if (!receipt)
+    return tools::report(receipt.error());
+  auto format = format_of(shared);
+  if (format == output_format::yaml)
+    std::cout << to_yaml(*receipt);
+  else if (format == output_format::json)
+    std::cout << to_pretty_json(*receipt);
+  else
+    print_receipt(std::cout, *receipt);
+  return is_set(*receipt, "complete") ? exit_code::ok : exit_code::partial;
+}
+
+result<json::value> fetch_receipt(const globals& shared,
+                                  const std::string& id) {
+  auto server = EVENTD_TRY(client_of(shared));
+  return fetch(server, "/v1/namespaces/"
+                         + tools::percent_encoded(shared.scope.ns())
+                         + "/receipts/" + tools::percent_encoded(id));
+}
+
 exit_code run_erase(const globals& shared, const erase_options& options) {
   if (shared.output == "name")
     return tools::report({ec::invalid_config, "-o name works only with get"});
+  if (!options.receipt.empty())
+    return show_receipt(shared, fetch_receipt(shared, options.receipt));
   auto selection = selection_of(options);
   auto server = selection ? client_of(shared) : selection.error();
   auto path = server ? erase_path(*server, shared, options) : server.error();
@@ -221,17 +255,15 @@ exit_code run_erase(const globals& shared, const erase_options& options) {
         selection->emplace("epoch", *epoch);
     server->close();
   }
-  auto receipt = post_erase(*server, *path, *selection, options.is_dry_run);
-  if (!receipt)
-    return tools::report(receipt.error());
-  auto format = format_of(shared);
-  if (format == output_format::yaml)
-    std::cout << to_yaml(*receipt);
-  else if (format == output_format::json)
-    std::cout << to_pretty_json(*receipt);
-  else
-    print_receipt(std::cout, *receipt);
-  return is_set(*receipt, "complete") ? exit_code::ok : exit_code::partial;
+  if (!options.is_dry_run) {
+    auto id = actors::new_token().substr(0, 16);
+    (*selection)["receipt"] = id;
+    std::cerr << "if this is interrupted, see how it has ended with: eventctl "
+                 "erase --receipt "
+              << id << '\n';
+  }
+  return show_receipt(
+    shared, post_erase(*server, *path, *selection, options.is_dry_run));
 }
 
 } // namespace
@@ -263,10 +295,23 @@ void add_erase(tools::command app, const globals& shared) {
                 "Erase the event at OFFSET or EPOCH:OFFSET; may be repeated")
     .one_at_a_time()
     .excludes("--all-channels");
+  command.add_flag("--force", options->is_forced,
+                   "Also erase in protected logs that you may update");
+  command
+    .add_option("--receipt", &options->receipt,
+                "Erase nothing, but print the earlier receipt with this id")
+    .not_empty()
+    .excludes("CHANNEL")
+    .excludes("--all-channels")
+    .excludes("--subject")
+    .excludes("--filter")
+    .excludes("--offset");
   command.add_flag("--dry-run", options->is_dry_run, "Only show the counts");
   command.add_flag("--yes", options->is_confirmed,
                    "Do not ask for confirmation");
   command.when_parsed([options] {
+    if (!options->receipt.empty())
+      return;
     if (options->is_for_all == !options->channel.empty())
       tools::refuse_usage("give either CHANNEL or --all-channels");
     if (options->subject.empty() && options->filter.empty()

@@ -73,8 +73,8 @@ bool is_standard(std::string_view path, bool in_c) {
 /// <unistd.h>, <sys/socket.h>: what the operating system brings.
 bool is_posix(std::string_view path) {
   constexpr std::string_view names
-    = " dirent.h dlfcn.h fcntl.h fnmatch.h iconv.h ifaddrs.h netdb.h poll.h"
-      " pthread.h sched.h"
+    = " dirent.h dlfcn.h fcntl.h fnmatch.h grp.h iconv.h ifaddrs.h netdb.h"
+      " poll.h pthread.h pwd.h sched.h"
       " signal.h spawn.h termios.h threads.h unistd.h ";
   return path.starts_with("sys/") || path.starts_with("net/")
          || path.starts_with("netinet/") || path.starts_with("arpa/")

@@ -25,6 +25,7 @@ enum class call_target : uint8_t {
   workload,   ///< `name` is the key of its object.
   queue,      ///< A QUEUE or an EXCHANGE. `name` is the uid of its object.
   eraser,
+  audit_reader,
 };
 
 struct call_address {

@@ -60,6 +60,11 @@ using reclaimer_actor = caf::typed_actor<
   // To itself: does what was asked for.
   caf::reacts_to<atom::tick>>;
 
+/// AUDIT READER: returns a page of this node's audit log. It takes whether that
+/// is of the refusals, the earliest time, and the id of the line before.
+using audit_reader_actor = caf::typed_actor<
+  caf::replies_to<atom::read, bool, int64_t, std::string>::with<std::string>>;
+
 /// ERASER: sees to it that removed data leaves this node's files in time.
 using eraser_actor = caf::typed_actor<
   // Asks for an erasure that begins after this request. Answers its ticket.

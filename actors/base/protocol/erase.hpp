@@ -47,6 +47,7 @@ struct erased_key {
   std::string key;
   uint64_t offset = 0;    ///< UINT64_MAX for a delayed event.
   uint64_t stored_ms = 0; ///< Wall time.
+  uint64_t logged_ms = 0; ///< Log time; 0: unknown.
 };
 
 struct erase_request {
@@ -90,6 +91,7 @@ void each_field(auto& f, erased_key& x) {
   f("key", x.key);
   f("offset", x.offset);
   f("stored", x.stored_ms);
+  f("logged", x.logged_ms);
 }
 
 void each_field(auto& f, erase_request& x) {

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/base/protocol/erase.hpp"
 #include "storage/model/error.hpp"
 
 /// Questions to a SUBSCRIPTION about its failed events, and about the fate of
@@ -77,6 +79,9 @@ enum class inquiry_verb : uint8_t {
   /// open attempts as `total`, and its URLs. The `state` is `before_start` if
   /// it began after all of them.
   forget_erased,
+  /// A source drops its stored events that fit the `selection`. As `total`, it
+  /// answers how many more of them it is about to send from their origin.
+  erase,
 };
 
 struct inquiry_request {
@@ -97,6 +102,8 @@ struct inquiry_request {
   uint64_t epoch = 0;
   uint64_t filter_mark = 0;
   bool matches = false;
+
+  std::shared_ptr<const erase_selection> selection = nullptr; ///< For `erase`.
 };
 
 struct inquiry_answer {
@@ -117,6 +124,7 @@ struct inquiry_answer {
   std::string reply_uri; ///< Empty if the event surely had no reply.
   std::string dead_letter_uri;
   bool is_duplicate = false; ///< The next channel has dropped it as one.
+  erase_tally erased = {};
 };
 
 void each_field(auto& f, attempt_run& x) {
@@ -156,6 +164,7 @@ void each_field(auto& f, inquiry_request& x) {
   f("epoch", x.epoch);
   f("filter", x.filter_mark);
   f("matches", x.matches);
+  f("selection", x.selection);
 }
 
 void each_field(auto& f, inquiry_answer& x) {
@@ -171,6 +180,7 @@ void each_field(auto& f, inquiry_answer& x) {
   f("reply", x.reply_uri);
   f("deadLetter", x.dead_letter_uri);
   f("duplicate", x.is_duplicate);
+  f("erased", x.erased);
 }
 
 /// Writes a cause only if it differs from the one before. Never returns "".

@@ -27,7 +27,13 @@ std::string word_without_secrets(std::string_view word) {
       && word.substr(begin, end - begin).contains(':'))
     return safe + "...";
   auto authority = word.substr(begin, end - begin);
-  return safe.append(authority.substr(authority.rfind('@') + 1));
+  auto server = authority.substr(authority.rfind('@') + 1);
+  // If that is no port, the @ after a password may be missing.
+  auto colon = server.find(':', server.starts_with('[') ? server.find(']') : 0);
+  if (colon != server.npos
+      && server.find_first_not_of("0123456789')].", colon + 1) != server.npos)
+    return safe.append(server.substr(0, colon)).append(":...");
+  return safe.append(server);
 }
 
 } // namespace

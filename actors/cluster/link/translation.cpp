@@ -282,6 +282,8 @@ uint32_t version_for(call_name call) {
   if (const auto* form = form_of(call))
     return form->since;
   switch (call.target) {
+  case call_target::audit_reader:
+    return feature::v0_15;
   case call_target::eraser:
     return feature::erasure;
   case call_target::workload:

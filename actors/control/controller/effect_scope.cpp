@@ -9,6 +9,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/queues/policy.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/rbac/token.hpp"
 #include "actors/kind/rbac/user.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/objects/registry/registry.hpp"
@@ -64,7 +65,7 @@ void effect_scope::add(const controller_core& core, const std::string& key,
   if (is_new)
     everywhere = kind->group == role_kind.group || kind == &service_account_kind
                  || kind == &secret_kind || kind == &resource_quota_kind
-                 || kind == &user_kind;
+                 || kind == &user_kind || kind == &token_kind;
   else if (is_looked_up(core, *kind))
     everywhere = true;
   // Each node routes messages by these.

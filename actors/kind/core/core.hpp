@@ -10,6 +10,10 @@
 /// that contain them can be applied.
 namespace eventd::actors {
 
+/// eventd's own records are ConfigMaps here: the keys that verify tokens, the
+/// receipts of erases, and which AMQP definitions were imported.
+inline constexpr std::string_view system_namespace = "eventd-system";
+
 extern const resource_kind config_map_kind;
 extern const resource_kind event_kind;
 extern const resource_kind namespace_kind;

@@ -78,8 +78,7 @@ public:
         answer.erased = row->erased;
         answer.erased_sizes = applier.erased_sizes_of(*row);
         if (!request.is_for_schedule)
-          answer.erased_keys
-            = state.cursor_of(storage::erased_keys_row(request.channel));
+          answer.erased_keys = erased_keys_of(state, request.channel);
         answer.seal = state.cursor_of(storage::seal_row(request.channel));
         if (!request.is_for_schedule)
           add_holds(answer, state, request.channel);
@@ -144,6 +143,14 @@ public:
   }
 
 private:
+  static std::string erased_keys_of(const storage::shard_state& state,
+                                    channel_id channel) {
+    std::string rows{state.cursor_of(storage::erased_keys_row(channel))};
+    for (size_t i = 0; !rows.empty() && i < storage::erased_key_pages; ++i)
+      rows += state.cursor_of(storage::erased_keys_row(channel, i));
+    return rows;
+  }
+
   static void add_holds(channel_place& place, const storage::shard_state& state,
                         channel_id channel) {
     place.holds = state.cursor_of(storage::holds_row(channel));

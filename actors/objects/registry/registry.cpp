@@ -16,6 +16,7 @@
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/queues/policy.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/rbac/token.hpp"
 #include "actors/kind/rbac/user.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/workloads.hpp"
@@ -80,6 +81,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &replay_kind,
   &rabbitmq_sink_kind,
   &user_kind,
+  &token_kind,
   &github_source_kind,
   &old_github_source_kind,
   &pubsub_source_kind,

@@ -11,6 +11,7 @@
 #include "actors/kind/messaging/retention.hpp"
 #include "runtime/extensions/amqp/protocol.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
+#include "runtime/gateway/access/audited_changes.hpp"
 #include "runtime/gateway/access/route_rights.hpp"
 #include "storage/model/try.hpp"
 
@@ -41,7 +42,7 @@ json::object& notes_of(json::object& document) {
 
 bool is_closed_to_amqp(std::string_view space) {
   return actors::is_reserved_namespace(space)
-         || space == access::system_namespace;
+         || space == actors::system_namespace;
 }
 
 vhost read_vhost(const json::object& document) {
@@ -134,14 +135,15 @@ backend::documents(const actors::resource_kind& kind, std::string space,
 }
 
 task<result<void>> backend::store(const actors::object_request& request,
-                                  const access::action& what) {
+                                  const access::action& what,
+                                  std::string changes) {
   auto done = co_await bus().change_object(request);
   if (done || done.error() == ec::timeout) // It may be stored then, too.
     caller_->note_change(what,
                          !done           ? 504
                          : done->created ? 201
                                          : 200,
-                         "by the management API");
+                         "by the management API", changes);
   co_return done ? result<void>{} : done.error();
 }
 
@@ -176,8 +178,10 @@ task<result<bool>> backend::edit(std::string_view tag,
     }
     if (!has_tag(administrator))
       ok = access::check_routes(*caller_, kind, request.body, current.get());
+    auto changes = access::describe_changes(current ? current->document() : "",
+                                            request.body);
     if (ok)
-      ok = co_await store(request, what);
+      ok = co_await store(request, what, changes);
     if (ok)
       co_return !current;
     const auto& why = ok.error();

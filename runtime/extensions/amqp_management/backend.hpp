@@ -121,7 +121,8 @@ private:
   task<result<bool>> edit(std::string_view tag, actors::object_query which,
                           document_change change);
   task<result<void>> store(const actors::object_request& request,
-                           const access::action& what);
+                           const access::action& what,
+                           std::string changes = {});
   task<result<void>> revoke_all(const vhost& host);
 
   io_worker& worker_;

@@ -73,6 +73,7 @@ struct import_report {
   std::vector<std::string> left_out; ///< Each names the thing, and says why.
   /// The first of them that refers to something that the definitions lack.
   std::string broken = {};
+  bool lacks_room = false; ///< A full disk or a quota has left some out.
 };
 
 /// Adds and updates, and deletes nothing. It logs what it leaves out. Users

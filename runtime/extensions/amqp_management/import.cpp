@@ -93,7 +93,7 @@ public:
 
   /// After a failure, the next call does only the rest. So it does not undo
   /// what an operator has changed since.
-  task<result<import_report>> run() {
+  task<result<import_report>> run(bool has_users = true) {
     auto ok = to_.hub().members.all_speak(actors::feature::amqp_management,
                                           "definitions");
     if (ok)
@@ -102,8 +102,9 @@ public:
       co_return ok.error();
     ok = co_await add_contents();
     // One stuck queue must not leave old, wider permissions in force.
-    if (auto users = co_await add_users(); ok)
-      ok = users;
+    if (has_users)
+      if (auto users = co_await add_users(); ok)
+        ok = users;
     for (const auto& text : std::exchange(to_.warnings, {}))
       note(text);
     if (ok && unnamed_ > 0)
@@ -185,6 +186,8 @@ private:
     if (is_retryable(why) && why != ec::no_space)
       return why;
     note(why.detail);
+    report_.lacks_room |= why == ec::no_space || why == ec::too_many
+                          || why.detail.contains("exceeded quota");
     auto host = string_at(entry, "vhost");
     auto follows
       = omitted_.contains({"", host})
@@ -441,6 +444,29 @@ private:
   std::set<std::pair<std::string_view, std::string_view>> omitted_;
 };
 
+/// Returns the queues and exchanges that a restart loses, with their bindings.
+definitions transient_part(const definitions& given) {
+  definitions part;
+  for (const auto& list : definition_lists)
+    part.lists[list.key];
+  std::set<std::array<std::string_view, 3>> lost;
+  for (auto [key, type] :
+       {std::pair{"queues", "queue"}, {"exchanges", "exchange"}})
+    for (const auto& entry : given.lists.at(key))
+      if (!actors::is_true_at(entry, "durable")) {
+        part.lists[key].push_back(entry);
+        lost.insert(
+          {type, string_at(entry, "vhost"), string_at(entry, "name")});
+      }
+  for (const auto& entry : given.lists.at("bindings"))
+    if (auto host = string_at(entry, "vhost");
+        lost.contains({"exchange", host, string_at(entry, "source")})
+        || lost.contains({string_at(entry, "destination_type"), host,
+                          string_at(entry, "destination")}))
+      part.lists["bindings"].push_back(entry);
+  return part;
+}
+
 task<result<void>> import_file(backend& to, const definitions& given,
                                importer& work) {
   EVENTD_CO_ASSIGN(auto record, co_await import_record::find(to, given));
@@ -450,10 +476,18 @@ task<result<void>> import_file(backend& to, const definitions& given,
   if (given.is_seed && (record.has_any || rights->has_logins())) {
     spdlog::info(
       "the default user is only for new data, so users stay as they are");
-  } else if (record.is_unchanged) {
+  } else if (record.is_unchanged && !record.now.is_partial) {
     spdlog::info("definitions: the file is unchanged since its import");
+    if (auto transient = transient_part(given);
+        !transient.lists.at("queues").empty()
+        || !transient.lists.at("exchanges").empty()) {
+      importer again{to, transient};
+      EVENTD_CO_TRY(co_await again.run(/*has_users=*/false));
+    }
   } else {
-    EVENTD_CO_TRY(co_await work.run());
+    EVENTD_CO_ASSIGN(auto report,
+                     co_await work.run(/*has_users=*/!record.is_unchanged));
+    record.now.is_partial = report.lacks_room;
   }
   EVENTD_CO_TRY(co_await record.store(to));
   if (!given.is_seed)

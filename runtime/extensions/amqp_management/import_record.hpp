@@ -20,13 +20,18 @@ struct import_record {
   /// Call it when the definitions are imported.
   task<result<void>> store(backend& to) const;
 
-  /// This node has imported the same ones last. If it has never imported any,
-  /// another node has.
+  struct entry {
+    std::string digest;      ///< A slow hash, because they contain passwords.
+    bool is_partial = false; ///< Some were left out for lack of space or quota.
+
+    bool operator==(const entry&) const = default;
+  };
+
+  /// This node has imported the same ones last, or another node has since.
   bool is_unchanged = false;
-  bool has_any = false;    ///< Some node has imported some definitions.
-  std::string digest = {}; ///< A slow hash, because they contain passwords.
-  std::string own_digest
-    = {}; ///< Stored for this node; empty if there is none.
+  bool has_any = false; ///< Some node has imported some definitions.
+  entry now = {};
+  entry own = {}; ///< What is stored for this node.
 };
 
 } // namespace eventd::runtime::management

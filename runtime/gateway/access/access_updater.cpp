@@ -9,6 +9,7 @@
 #include "actors/base/object/document.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/rbac/token.hpp"
 #include "actors/source/plan.hpp"
 #include "runtime/gateway/bus/bus.hpp"
 #include "runtime/gateway/bus/object_follower.hpp"
@@ -24,7 +25,8 @@ constexpr std::array policy_kinds{&actors::role_kind,
                                   &actors::cluster_role_binding_kind,
                                   &actors::service_account_kind,
                                   &actors::secret_kind,
-                                  &actors::user_kind};
+                                  &actors::user_kind,
+                                  &actors::token_kind};
 
 constexpr uint64_t policy_wait_ms = 60'000;
 constexpr int64_t policy_retry_ms = 100;
@@ -61,7 +63,7 @@ actors::object_request publication_of(const access::token_key& key,
   boost::json::object manifest{
     {"metadata", {{"name", access::published_name(key)}, {"labels", labels}}},
     {"data", {{"jwk", key.public_text()}}}};
-  return creation_of(actors::config_map_kind, access::system_namespace,
+  return creation_of(actors::config_map_kind, actors::system_namespace,
                      boost::json::serialize(manifest));
 }
 
@@ -129,7 +131,7 @@ task<> access_updater::publish_key() {
 /// @returns the version from which their changes must be followed
 task<result<uint64_t>> access_updater::load_objects() {
   std::vector<actors::object_query> queries{
-    {&actors::config_map_kind, std::string{access::system_namespace}, ""}};
+    {&actors::config_map_kind, std::string{actors::system_namespace}, ""}};
   for (const auto* kind : policy_kinds)
     queries.push_back({kind, "", ""});
   std::vector<actors::object_list> lists;
@@ -188,7 +190,8 @@ void access_updater::take(const actors::stored_object& x,
     if (part)
       parts_[x.key] = std::move(part);
   } else if (x.kind == &actors::config_map_kind
-             && x.namespace_name() == access::system_namespace) {
+             && x.namespace_name() == actors::system_namespace
+             && x.name().starts_with(access::published_key_prefix)) {
     has_new_keys_ = true;
     keys_.erase(std::string{x.name()});
     auto document = actors::parse_document(x.document());

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <fstream>
 #include <set>
 #include <utility>
 #include <vector>
@@ -96,6 +97,8 @@ std::string audit_line(const std::string& id, const audit_entry& x,
   if (x.status != 0)
     out.number("status", x.status);
   add("reason", x.reason);
+  if (!x.changes.empty())
+    out.raw("changes", x.changes);
   if (skipped != 0)
     out.number("skipped", skipped);
   out.close();
@@ -147,6 +150,42 @@ bool audit_log::is_behind() {
   return behind;
 }
 
+result<std::string> read_audit_page(const std::string& folder,
+                                    const audit_query& query) {
+  namespace fs = std::filesystem;
+  auto path
+    = folder + (query.is_for_refusals ? "/refusals.log" : "/changes.log");
+  // Each line begins with its time, and such times sort as texts.
+  auto since = R"({"time":")" + to_rfc3339(query.since_ms);
+  auto mark = R"(","id":")" + query.after + '"';
+  auto has_begun = query.after.empty();
+  std::string page;
+  for (auto i = older_audit_files + 1; i-- > 0;) {
+    auto file = audit_sink::calc_filename(path, i);
+    std::error_code problem;
+    auto kind = fs::status(file, problem);
+    if (!fs::exists(kind))
+      continue;
+    if (!fs::is_regular_file(kind))
+      return failure{ec::io_error, file + " is not a regular file"};
+    std::ifstream in{file};
+    for (std::string line; std::getline(in, line);) {
+      if (!has_begun)
+        has_begun = line.contains(mark);
+      else if (line >= since && line.ends_with('}'))
+        page.append(line).push_back('\n');
+      if (page.size() >= audit_page_bytes)
+        return page;
+    }
+    if (!in.eof())
+      return failure{ec::io_error, file + " cannot be read"};
+  }
+  if (!has_begun)
+    return failure{ec::offset_trimmed,
+                   "the audit log no longer has the line " + query.after};
+  return page;
+}
+
 result<void> audit_log::open(const std::string& folder) {
   if (auto why = make_directories(folder, std::filesystem::perms::owner_all))
     return failure{ec::invalid_config,
@@ -158,6 +197,7 @@ result<void> audit_log::open(const std::string& folder) {
                      "the audit log (--audit-dir): " + foreign[0]
                        + " is not eventd's, and eventd needs that name; move "
                          "it elsewhere, or choose another --audit-dir"};
+  folder_ = folder;
   try {
     changes_ = open_audit_file(folder + "/changes.log");
     refusals_ = open_audit_file(folder + "/refusals.log");

@@ -25,7 +25,29 @@ struct audit_entry {
   std::string_view target = {};
   std::string_view reason = {};
   unsigned status = 0;
+  std::string_view changes = {}; ///< JSON: see `describe_changes`.
 };
+
+/// What a handler adds to the line about its request.
+struct change_details {
+  std::string note = {};
+  std::string changes = {};
+};
+
+struct audit_query {
+  bool is_for_refusals = false;
+  int64_t since_ms = 0;
+  std::string after
+    = {}; ///< The id of the line with which the last page ended.
+};
+
+/// A page ends with the line that reaches this size.
+inline constexpr size_t audit_page_bytes = size_t{512} << 10;
+
+/// Returns lines of the audit log in this folder, the oldest first. It leaves
+/// out those that a crash has cut. Blocks. @errors `ec::io_error`
+result<std::string> read_audit_page(const std::string& folder,
+                                    const audit_query& query);
 
 /// Records who changed what, and which requests were refused. It writes nothing
 /// before `open`.
@@ -57,6 +79,7 @@ public:
   void report_unwritten();
 
   bool is_open() const { return changes_ != nullptr; }
+  const std::string& folder() const { return folder_; }
 
   /// The thread that writes the lines, in their order.
   file_thread& writer() { return writer_; }
@@ -70,6 +93,7 @@ private:
   const std::shared_ptr<waiting_lines> waiting_;
   std::atomic<bool> was_behind_{false};
   file_thread writer_;
+  std::string folder_;
   std::shared_ptr<spdlog::logger> changes_;
   std::shared_ptr<spdlog::logger> refusals_;
   std::atomic<uint64_t> n_refused_{0};

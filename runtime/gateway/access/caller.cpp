@@ -8,6 +8,7 @@
 #include <openssl/ssl.h>
 #include <spdlog/fmt/fmt.h>
 
+#include "actors/kind/core/core.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "runtime/gateway/access/certificates.hpp"
@@ -81,11 +82,15 @@ bool caller::is_stranger() const {
 result<void> caller::check_account(const action& what, std::string_view deed) {
   if (!is_stranger())
     return {};
-  failure why{ec::forbidden,
-              fmt::format("this eventd has no authentication, so only root, "
-                          "its own user and its group may {}; use sudo, or "
-                          "start eventd with --tls or --insecure",
-                          deed)};
+  failure why{
+    ec::forbidden,
+    fmt::format("this eventd has no authentication, so only root, "
+                "its own user and its group may {}; {}, or "
+                "start eventd with --tls or --insecure",
+                deed,
+                is_on_this_machine()
+                  ? "use sudo"
+                  : "connect from an address that is not a --trusted-proxy")};
   auto entry = entry_for(what);
   entry.reason = why.detail;
   node_.refused(entry);
@@ -152,11 +157,12 @@ result<void> caller::confirm() {
   if (self_->expires_ms <= node_.options.wall_ms())
     return expired_caller();
   if (!self_->account_uid.empty() && !rights().has_account(self_->account_uid))
-    return fixed_ ? failure{ec::forbidden,
-                            "the container runs as " + self_->user
-                              + ", and that ServiceAccount does not exist"}
-                  : unknown_caller(
-                      "the token's ServiceAccount or Secret was deleted");
+    return fixed_
+             ? failure{ec::forbidden,
+                       "the container runs as " + self_->user
+                         + ", and that ServiceAccount does not exist"}
+             : unknown_caller(
+                 "the token's ServiceAccount, Secret or Token was deleted");
   // The other plain listeners refuse it at the login.
   if (self_->is_local && (tls_ || is_forwarded_))
     return unknown_caller("the token of a source is only for its machine");
@@ -264,10 +270,11 @@ failure caller::refuse(const action& what, failure why) {
 }
 
 void caller::note_change(const action& what, unsigned status,
-                         std::string_view note) {
+                         std::string_view note, std::string_view changes) {
   auto entry = entry_for(what);
   entry.status = status;
   entry.reason = note;
+  entry.changes = changes;
   node_.audit.changed(entry, node_.options.wall_ms());
 }
 
@@ -309,7 +316,7 @@ void caller::permit_all_names() {
 }
 
 bool caller::has_permission(std::string_view space) const {
-  return login_ && space != system_namespace
+  return login_ && space != actors::system_namespace
          && (login_->has_all_names || login_->rights->in(space));
 }
 

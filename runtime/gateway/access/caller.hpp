@@ -108,7 +108,8 @@ public:
   /// Writes the refusal to the audit log, and returns the part of it that the
   /// client may see.
   failure refuse(const action& what, failure why);
-  void note_change(const action& what, unsigned status, std::string_view note);
+  void note_change(const action& what, unsigned status, std::string_view note,
+                   std::string_view changes = {});
 
   /// Takes the node's newest snapshot, and releases the old one.
   void catch_up();

@@ -218,6 +218,17 @@ void free_certificate_list(STACK_OF(X509) * list) {
   sk_X509_free(list);
 }
 
+std::vector<std::string> dns_names_of(X509* certificate) {
+  ssl_ptr<GENERAL_NAMES, GENERAL_NAMES_free> names{static_cast<GENERAL_NAMES*>(
+    X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
+  std::vector<std::string> all;
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i)
+    if (auto* name = sk_GENERAL_NAME_value(names.get(), i);
+        name->type == GEN_DNS)
+      all.push_back(text_in(name->d.dNSName));
+  return all;
+}
+
 bool is_valid_for(X509* certificate, const std::string& host) {
   return X509_check_ip_asc(certificate, host.c_str(), 0) == 1
          || X509_check_host(certificate, host.data(), host.size(), 0, nullptr)
@@ -226,31 +237,18 @@ bool is_valid_for(X509* certificate, const std::string& host) {
 
 } // namespace
 
-std::string problem_of_chain(const std::string& chain) {
+std::string problem_for_clients(const std::string& chain) {
   auto all = read_certificates(chain).value();
   ssl_ptr<X509_STORE, X509_STORE_free> trusted{X509_STORE_new()};
   ssl_ptr<STACK_OF(X509), free_certificate_list> others{sk_X509_new_null()};
-  ssl_ptr<X509_STORE_CTX, X509_STORE_CTX_free> check{X509_STORE_CTX_new()};
   X509_STORE_add_cert(trusted.get(), all.back().get());
+  // Like clients, it then ignores an old root at the end of a public chain.
+  X509_STORE_set_default_paths(trusted.get());
   for (const auto& certificate : all)
     sk_X509_push(others.get(), certificate.get());
-  if (X509_STORE_CTX_init(check.get(), trusted.get(), all.front().get(),
-                          others.get())
-      != 1)
-    return "it cannot be checked";
-  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN);
-  X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
-  if (X509_verify_cert(check.get()) == 1)
-    return "";
-  auto error = X509_STORE_CTX_get_error(check.get());
-  std::string which = X509_STORE_CTX_get_error_depth(check.get()) == 0
-                        ? "the certificate"
-                        : "an issuer in its chain";
-  if (error == X509_V_ERR_CERT_HAS_EXPIRED)
-    return which + " has expired";
-  if (error == X509_V_ERR_CERT_NOT_YET_VALID)
-    return which + " is not valid yet";
-  return which + " is invalid: " + X509_verify_cert_error_string(error);
+  const auto* problem = problem_of_chain(trusted.get(), all.front().get(),
+                                         others.get(), X509_PURPOSE_SSL_SERVER);
+  return problem ? std::string{"its chain is invalid: "} + problem : "";
 }
 
 std::string problem_of_renewal(const std::string& old_chain,
@@ -258,15 +256,30 @@ std::string problem_of_renewal(const std::string& old_chain,
                                const std::vector<std::string>& hosts) {
   auto before = read_certificates(old_chain).value();
   auto now = read_certificates(new_chain).value();
-  auto host = certified_host(old_chain, hosts);
-  if (is_valid_for(before[0].get(), host) && !is_valid_for(now[0].get(), host))
-    return "the certificate is not valid for " + host
-           + ", unlike the one in use; to change the name, restart eventd";
+  auto names = dns_names_of(before[0].get());
+  names.append_range(hosts);
+  for (auto name : names) {
+    if (name.starts_with('*'))
+      name.replace(0, 1, "any");
+    if (is_valid_for(before[0].get(), name)
+        && !is_valid_for(now[0].get(), name))
+      return "the certificate is not valid for " + name
+             + ", unlike the one in use; to drop that name, restart eventd";
+  }
   // Clients have the root, but no intermediate.
-  if (now.size() == 1 && before.size() > 1
-      && X509_self_signed(before[1].get(), /*verify_signature=*/0) != 1
-      && X509_check_issued(before[1].get(), now[0].get()) == X509_V_OK)
-    return "the certificate of its issuer is missing from the file";
+  auto is_root = [](const certificate_ptr& x) {
+    return X509_self_signed(x.get(), /*verify_signature=*/0) == 1;
+  };
+  if (anchor_of(old_chain).empty() && !anchor_of(new_chain).empty())
+    return "its issuer is not publicly trusted, unlike that of the one in use; "
+           "to use it anyway, restart eventd";
+  if (is_root(now[0]) && !is_root(before[0]))
+    return "the certificate is self-signed, unlike the one in use; to use it "
+           "anyway, restart eventd";
+  if (now.size() == 1 && !is_root(now[0]) && before.size() > 1
+      && !is_root(before[1]))
+    return "the file lacks the certificate of its issuer; if that is a root, "
+           "append it";
   return "";
 }
 
@@ -277,13 +290,9 @@ std::string certified_host(const std::string& chain,
   for (const auto& host : hosts)
     if (is_valid_for(x, host))
       return host;
-  ssl_ptr<GENERAL_NAMES, GENERAL_NAMES_free> names{static_cast<GENERAL_NAMES*>(
-    X509_get_ext_d2i(x, NID_subject_alt_name, nullptr, nullptr))};
-  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i)
-    if (auto* name = sk_GENERAL_NAME_value(names.get(), i);
-        name->type == GEN_DNS)
-      if (auto text = text_in(name->d.dNSName); !text.starts_with('*'))
-        return text;
+  for (auto& name : dns_names_of(x))
+    if (!name.starts_with('*'))
+      return name;
   return hosts.front();
 }
 

@@ -56,7 +56,7 @@ std::string certified_host(const std::string& chain,
 /// Returns why clients would refuse a server with this chain now, or "". It
 /// trusts the chain's last certificate.
 /// @pre the text has at least one certificate
-std::string problem_of_chain(const std::string& chain);
+std::string problem_for_clients(const std::string& chain);
 
 /// Returns why clients that accept the old chain would refuse the new one,
 /// although it has no problem of its own, or "".

@@ -17,8 +17,6 @@ namespace eventd::runtime::access {
 
 inline constexpr std::string_view masters_group = "system:masters";
 inline constexpr std::string_view account_prefix = "system:serviceaccount:";
-/// This namespace holds the keys that verify tokens.
-inline constexpr std::string_view system_namespace = "eventd-system";
 
 struct identity {
   std::string user;
@@ -26,7 +24,7 @@ struct identity {
   int64_t expires_ms = std::numeric_limits<int64_t>::max(); ///< Since 1970.
   /// If set, the identity is valid only while the ServiceAccount with this uid
   /// exists. If a slash and an id follow, the Secret with its token must exist
-  /// too.
+  /// too. If a # and a uid follow, that Token must.
   std::string account_uid = {};
   /// If set, the identity may only publish to the log with this key.
   std::string only_sink = {};

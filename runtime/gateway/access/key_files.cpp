@@ -243,8 +243,8 @@ result<void> key_files::take_certificate(const texts& files) {
   auto made = EVENTD_TRY(make_server_context(
     own->chain, own->key, files.size() > 2 ? &files[2] : nullptr));
   // A refused file is tried again, so an early one is used once it is valid.
-  auto problem = problem_of_chain(own->chain);
-  if (!chain_.empty() && problem_of_chain(chain_).empty()) {
+  auto problem = problem_for_clients(own->chain);
+  if (!chain_.empty() && problem_for_clients(chain_).empty()) {
     if (problem.empty() && !config_.tls_cert.empty())
       problem = problem_of_renewal(chain_, own->chain, hosts_);
     if (!problem.empty())

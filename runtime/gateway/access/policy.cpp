@@ -11,6 +11,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/rbac/token.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/gateway/access/token_secret.hpp"
 #include "runtime/gateway/kube_api/selector.hpp"
@@ -55,7 +56,7 @@ std::string role_key_in(const json::object& binding) {
 bool is_reserved(const action& x) {
   if (x.verb == "deletecollection" && x.resource == "namespaces")
     return true;
-  return x.namespace_name == system_namespace && x.verb != "get"
+  return x.namespace_name == actors::system_namespace && x.verb != "get"
          && x.verb != "list" && x.verb != "watch";
 }
 
@@ -136,6 +137,8 @@ std::shared_ptr<const policy_part> read_part(actors::object_ptr object) {
   if (is_gone)
     return made;
   made->uid = string_at(*document, "metadata.uid");
+  if (made->object->kind == &actors::token_kind)
+    made->uid = uid_of_listed_token(*document);
   if (made->object->kind == &actors::user_kind)
     made->login = std::make_shared<user_rights>(*document);
   for (const auto* x :
@@ -179,8 +182,9 @@ policy::policy(policy_parts parts) : parts_(std::move(parts)) {
   std::unordered_map<std::string_view, roles> resolved;
   for (const auto& [key, part] : parts_) {
     if (std::string_view uid = part->uid;
-        part->object->kind == &actors::secret_kind
-        && namespace_of[uid.substr(0, uid.find('/'))]
+        (part->object->kind == &actors::secret_kind
+         || part->object->kind == &actors::token_kind)
+        && namespace_of[uid.substr(0, uid.find_first_of("/#"))]
              == part->object->namespace_name())
       accounts_.insert(uid);
     if (part->role_key.empty())

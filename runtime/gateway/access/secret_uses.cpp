@@ -7,6 +7,7 @@
 
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/rbac/rbac.hpp"
 #include "actors/source/kinds.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -26,11 +27,14 @@ bool names_secret(const boost::json::value& value) {
   if (!value.is_object())
     return false;
   return std::ranges::any_of(value.get_object(), [](const auto& member) {
+    auto key = member.key();
+    if (key == "filter" || key == "filters") // Its keys name attributes.
+      return false;
     // A RabbitMQ cluster's login is in a Secret with a fixed name. A source of
-    // the API server's events may watch Secrets.
-    return has_word_secret(member.key())
-           || member.key() == "rabbitmqClusterReference"
-           || (member.key() == "kind" && member.value().is_string()
+    // the API server's events may watch Secrets, or use an account's token.
+    return has_word_secret(key) || key == "rabbitmqClusterReference"
+           || key == "serviceAccountName"
+           || (key == "kind" && member.value().is_string()
                && has_word_secret(member.value().get_string()))
            || names_secret(member.value());
   });
@@ -54,8 +58,11 @@ bool may_pass_secret_on(const actors::resource_kind& kind,
     const auto* part = actors::find_path(document, path);
     return part && names_secret(*part);
   };
-  return runs_or_steers_code(kind) || has_secret("spec")
-         || has_secret("metadata.annotations");
+  // A role takes effect when the node is secured.
+  return kind.group == actors::role_kind.group || runs_or_steers_code(kind)
+         || has_secret("spec") || has_secret("metadata.annotations")
+         || document.contains("secrets")
+         || document.contains("imagePullSecrets");
 }
 
 } // namespace eventd::runtime::access

@@ -3,6 +3,7 @@
 
 #include "runtime/gateway/access/token_secret.hpp"
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/base/text/token.hpp"
 #include "runtime/gateway/access/trust.hpp"
 #include "storage/model/base64.hpp"
@@ -40,6 +41,11 @@ std::string uid_in_secret(const json::object& secret) {
     return {};
   std::string uid{string_at(*claims, "uid")};
   return uid.find('/') == uid.npos ? "" : uid;
+}
+
+std::string uid_of_listed_token(const json::object& token) {
+  return std::string{string_at(actors::controller_of(token), "uid")} + '#'
+         + std::string{string_at(token, "metadata.uid")};
 }
 
 std::string token_for_secret(const token_key& key,

@@ -26,6 +26,9 @@ std::string account_to_fill(const json::object& secret);
 /// checked: only somebody who has the token can know this id.
 std::string uid_in_secret(const json::object& secret);
 
+/// Returns the `identity::account_uid` of the token that a Token stands for.
+std::string uid_of_listed_token(const json::object& token);
+
 /// Returns the token for a Secret of this ServiceAccount. If the Secret has a
 /// fitting token already, it keeps that one: applying a manifest again must not
 /// revoke it.

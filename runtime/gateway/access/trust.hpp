@@ -53,9 +53,11 @@ struct trust {
 /// `who`.
 json::object claims_of(const identity& who);
 
+inline constexpr std::string_view published_key_prefix = "token-key-";
+
 /// Returns the name of the ConfigMap with the public half of a node's key.
 inline std::string published_name(const token_key& key) {
-  return "token-key-" + key.id();
+  return std::string{published_key_prefix} + key.id();
 }
 
 } // namespace eventd::runtime::access

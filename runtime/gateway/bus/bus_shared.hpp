@@ -73,6 +73,8 @@ struct bus_wiring {
   std::shared_ptr<backup_maker> backups;
   /// Returns the ERASERs of this node and of the other members, by node.
   std::function<std::map<uint64_t, actors::eraser_actor>()> erasers;
+  /// The same. This node's is null if it keeps no audit log.
+  std::function<std::map<uint64_t, actors::audit_reader_actor>()> audit_readers;
   /// Returns how many erases this node has confirmed.
   std::function<uint64_t()> erases = [] { return uint64_t{0}; };
   /// Returns how many events this node has stored. It is null if the node has

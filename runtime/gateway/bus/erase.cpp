@@ -16,6 +16,7 @@
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/bus/channel_feed.hpp"
+#include "runtime/gateway/bus/erase_copies.hpp"
 #include "runtime/gateway/bus/inquiries.hpp"
 #include "runtime/gateway/bus/log_erase.hpp"
 #include "runtime/gateway/bus/losses.hpp"
@@ -40,8 +41,6 @@ constexpr uint64_t confirmation_timeout_s = 3;
 constexpr std::array beyond_reach{
   "copies that readers, other namespaces and subscribers have received; former "
   "subscribers are not listed",
-  "events that a source has parked or lists as failed; 'eventctl failed "
-  "forget' deletes the failed ones",
   "backups and disk snapshots from before a node's next reclaim",
   "matching events that are published from now on"};
 
@@ -80,6 +79,15 @@ public:
     EVENTD_CO_TRY(co_await find_logs());
     if (is_for_one_log() && logs_.front().refusal)
       co_return *logs_.front().refusal;
+    discovered_types types;
+    EVENTD_CO_TRY(co_await types.load(bus_, order_.namespace_name));
+    // The sources come first, so that the logs get what they send meanwhile.
+    if (!is_for_one_log()) {
+      EVENTD_CO_ASSIGN(auto sources,
+                       co_await erase_in_sources(search_, order_.namespace_name,
+                                                 order_.selection));
+      sources_ = std::move(sources);
+    }
     for (auto pass = 0;; ++pass) {
       if (pass == erase_passes_max) {
         problems_.emplace_back("matching events keep arriving; stop their "
@@ -88,14 +96,21 @@ public:
       }
       auto before = erased_events();
       for (auto& log : logs_)
-        if (log_erase one{search_, selector, order_.selection, log};
+        if (log_erase one{search_, selector, order_.selection, types, log};
             pass == 0 || (!log.refusal && !log.problem))
           co_await one.run(pass == 0);
+      co_await tell_followers(search_, logs_);
       if (is_for_one_log() || order_.selection.is_dry_run
           || erased_events() == before)
         break;
     }
     EVENTD_CO_TRY(check_one_log());
+    if (!order_.selection.is_dry_run)
+      if (auto done = co_await remove_telling_replays(bus_, logs_,
+                                                      order_.selection.filter);
+          !done)
+        problems_.emplace_back("the filters of Replays are not checked: "
+                               + done.error().detail);
     if (auto problem = selector.names().problem(); !problem.empty())
       problems_.emplace_back(
         actors::readable("the filter has failed: " + problem));
@@ -132,9 +147,13 @@ private:
         log.epoch = order_.epoch;
         if (log.engine.empty())
           note_engine(*object, log);
-        if (is_protected(*object))
-          log.refusal
-            = refusal_by_protection(*object, "its events cannot be erased");
+        if (is_protected(*object)
+            && !(order_.is_forced && caller_.may_unprotect(*object)))
+          log.refusal = failure{
+            ec::forbidden,
+            title_of(*object) + " is protected, so erasing its events needs "
+              + (order_.is_forced ? "the permission to update it too"
+                                  : "--force")};
       }
     }
     if (by_key.empty() && is_for_one_log())
@@ -229,6 +248,10 @@ private:
           || item.contains("inFlight"))
         logs.push_back(std::move(item));
     }
+    for (const auto& source : sources_) {
+      events += source.tally.events;
+      logs.push_back(item_of(source));
+    }
     boost::json::array nodes;
     for (const auto& [node, outcome] : nodes_) {
       nodes.push_back({{"node", node}, {"confirmed", outcome.has_value()}});
@@ -241,6 +264,8 @@ private:
     boost::json::object out{{"dryRun", order_.selection.is_dry_run},
                             {"time", to_rfc3339(wall_ms())},
                             {"namespace", order_.namespace_name}};
+    if (order_.is_forced)
+      out["forced"] = true;
     if (!order_.selection.filter.empty())
       out["filter"] = order_.selection.filter;
     if (const auto& offsets = order_.selection.offsets; !offsets.empty())
@@ -254,7 +279,8 @@ private:
     out["problems"] = std::move(problems_);
     notes_.insert(notes_.end(), beyond_reach.begin(), beyond_reach.end());
     if (is_for_one_log())
-      notes_.emplace_back("copies in other channels, such as dead letters");
+      notes_.emplace_back("copies in other channels, such as dead letters, and "
+                          "events that a source has parked or lists as failed");
     out["notReached"] = std::move(notes_);
     return out;
   }
@@ -297,7 +323,9 @@ private:
 
   bool was_searched(const std::string& url) const {
     auto target = actors::channel_target_of(url, {});
-    return target && std::ranges::count(logs_, target->key, &erased_log::key);
+    return target
+           && std::ranges::binary_search(logs_, target->key, {},
+                                         &erased_log::key);
   }
 
   void add_followers(boost::json::object& item, const erased_log& log) {
@@ -343,6 +371,7 @@ private:
   const erase_order order_;
   const erase_caller caller_;
   const bool has_room_;
+  std::vector<erased_log> sources_;
   std::vector<erased_log> logs_;
   std::map<uint64_t, result<void>> nodes_;
   boost::json::array problems_; ///< Each makes the erase incomplete.

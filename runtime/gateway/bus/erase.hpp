@@ -20,12 +20,14 @@ struct erase_order {
   std::string log_key; ///< Empty: all logs of the namespace.
   actors::erase_selection selection;
   std::optional<incarnation> epoch = {}; ///< Of the offsets.
+  bool is_forced = false;                ///< It passes the protection of logs.
 };
 
-/// What the caller may see in the receipt.
+/// What the caller may do, and see in the receipt.
 struct erase_caller {
   std::function<bool(const std::string& log_key)> may_read;
   std::function<bool(const actors::stored_object&)> may_get;
+  std::function<bool(const actors::stored_object&)> may_unprotect;
 };
 
 /// Returns the receipt: see docs/reference/openapi.yaml.

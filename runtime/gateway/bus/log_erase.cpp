@@ -7,13 +7,11 @@
 #include <utility>
 
 #include "actors/channel/event_hasher.hpp"
-#include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/bus/inquiries.hpp"
 #include "runtime/gateway/bus/later.hpp"
 #include "runtime/gateway/bus/queue_view.hpp"
-#include "runtime/gateway/bus/traced_followers.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/try.hpp"
 
@@ -28,9 +26,6 @@ constexpr size_t committed_key_bytes = size_t{1} << 20;
 
 /// The search steps over this many damaged events of a log, and then ends.
 constexpr uint64_t damaged_events_max = 20'000;
-
-/// The clock of the leader may be ahead of this node's.
-constexpr uint64_t key_slack_ms = 10'000;
 
 } // namespace
 
@@ -71,8 +66,8 @@ task<> log_erase::run(bool is_first_pass) {
     log_.version = std::max(log_.version, found_->status.erased.version);
   if (is_queue && (is_first_pass || !only_counts_))
     note(co_await erase_in_queue());
-  if (!only_counts_ && (has_erased_ || (has_holes && is_first_pass)))
-    note(co_await tell_followers());
+  log_.must_tell_followers
+    = !only_counts_ && (has_erased_ || (has_holes && is_first_pass));
 }
 
 // -- the events ---------------------------------------------------------------
@@ -108,7 +103,9 @@ task<result<void>> log_erase::erase_delayed() {
       for (const auto& event : gone.events) {
         auto whole = std::ranges::lower_bound(page.events, event.key, {},
                                               &actors::listed_event::key);
-        keep_keys(whole->whole[0], storage::no_offset.value, wall_ms());
+        keep_keys(
+          whole->whole[0], storage::no_offset.value,
+          {.log = {}, .wall = log_time{static_cast<uint64_t>(wall_ms())}});
       }
       std::erase_if(keys, [&](const due_key& key) {
         return gone.next == due_key{} || key < gone.next;
@@ -167,7 +164,9 @@ task<result<void>> log_erase::erase_range(storage::offset_range range) {
     if (!selector_.selects(batch[i], batch.first_offset + i) || only_counts_)
       return;
     request_.offsets.push_back(batch.first_offset.value + i);
-    keep_keys(batch[i], request_.offsets.back(), batch.stored_at.value);
+    keep_keys(batch[i], request_.offsets.back(),
+              {batch.logged_at, batch.stored_at});
+    types_.note_erased(log_.key, batch[i]);
     is_full = request_.offsets.size() >= committed_offsets
               || key_bytes_ >= committed_key_bytes;
   };
@@ -199,26 +198,26 @@ task<result<void>> log_erase::erase_range(storage::offset_range range) {
   co_return result<void>{};
 }
 
-/// Notes the keys of an event if its sender may still retry it.
+/// Notes the keys of an event, in case its sender retries it.
 void log_erase::keep_keys(const event_view& event, uint64_t offset,
-                          uint64_t stored_ms) {
+                          storage::channel_time stored) {
   if (!found_ || found_->status.info.in_memory)
     return;
   const auto& dedup = found_->status.dedup;
-  auto window_ms
-    = static_cast<uint64_t>(std::max(dedup.window_ms, dedup.retry_window_ms));
-  if (window_ms == 0
-      || std::cmp_less(stored_ms + window_ms + key_slack_ms, wall_ms()))
+  if (dedup.window_ms == 0 && dedup.retry_window_ms == 0)
     return;
   for (auto& key : actors::dedup_keys_of(event)) {
     key_bytes_ += key.size();
-    request_.keys.push_back({std::move(key), offset, stored_ms});
+    request_.keys.push_back(
+      {std::move(key), offset, stored.wall.value, stored.log.value});
   }
 }
 
 task<result<void>> log_erase::commit() {
   if (request_.offsets.empty() && request_.keys.empty())
     co_return result<void>{};
+  // Afterwards, a repeated erase would not find the events again.
+  EVENTD_CO_TRY(co_await types_.blank_noted(bus_));
   auto request = std::exchange(request_, {request_.epoch});
   key_bytes_ = 0;
   // If the answer is lost, the events may be erased all the same.
@@ -232,8 +231,6 @@ task<result<void>> log_erase::commit() {
   co_return result<void>{};
 }
 
-// -- their readers ------------------------------------------------------------
-
 task<result<void>> log_erase::erase_in_queue() {
   auto selection = selection_;
   selection.is_dry_run = only_counts_;
@@ -246,36 +243,6 @@ task<result<void>> log_erase::erase_in_queue() {
     tally.filter_errors = 0;
   log_.tally.add(tally);
   co_return result<void>{};
-}
-
-task<result<void>> log_erase::tell_followers() {
-  EVENTD_CO_ASSIGN(auto subscriptions, co_await followers_of(bus_, log_.key));
-  actors::object_query query{&actors::replay_kind,
-                             std::string{log_.object->namespace_name()}, ""};
-  EVENTD_CO_ASSIGN(auto replays, co_await bus_.find_objects(query));
-  log_.followers.clear();
-  for (const auto& [object, spec, key, answer] : subscriptions) {
-    log_.followers.push_back({object});
-    // Users' text cannot hold this, because its quotes would be escaped.
-    auto owner = R"("uid":")" + spec.uid + '"';
-    for (const auto& replay : replays.objects)
-      if (replay->document().find(owner) != std::string::npos)
-        log_.followers.push_back({replay});
-  }
-  for (auto& follower : log_.followers)
-    co_await tell(follower);
-  co_return result<void>{};
-}
-
-task<> log_erase::tell(erased_follower& follower) {
-  const auto& object = *follower.object;
-  auto key = run_key(*object.kind, object.namespace_name(), object.name());
-  actors::inquiry_request request{actors::inquiry_verb::forget_erased};
-  auto attempt = [&] { return inquire(bus_, key, request); };
-  auto answer = co_await find_owner<actors::inquiry_answer>(attempt);
-  if (answer || answer.error() != ec::not_found)
-    follower.answer = std::move(answer);
-  co_await search_.on_searched(0);
 }
 
 } // namespace eventd::runtime

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "actors/channel/event_selector.hpp"
+#include "runtime/gateway/bus/discovered_types.hpp"
 #include "runtime/gateway/bus/event_search.hpp"
+#include "storage/log/log_clock.hpp"
 
 /// Erases the selected events of one log, and all that eventd keeps of them.
 namespace eventd::runtime {
@@ -31,6 +33,7 @@ struct erased_log {
   actors::erase_tally tally = {};
   uint64_t delayed_events = 0;
   uint64_t forgotten_keys = 0;
+  bool must_tell_followers = false; ///< After the last pass.
   std::vector<erased_follower> followers = {};
   std::optional<failure> problem = {}; ///< The first one.
 
@@ -48,11 +51,12 @@ struct erased_log {
 /// One pass through one log. It goes on after a problem as far as it can.
 class log_erase {
 public:
-  /// All three must outlive it.
+  /// All arguments must outlive it.
   log_erase(const event_search& search, actors::event_selector& selector,
-            const actors::erase_selection& selection, erased_log& log)
+            const actors::erase_selection& selection, discovered_types& types,
+            erased_log& log)
     : search_(search), bus_(search.on), selector_(selector),
-      selection_(selection), log_(log),
+      selection_(selection), types_(types), log_(log),
       only_counts_(selection.is_dry_run || log.refusal) {}
 
   /// A later pass reads only the events that have come since the last one.
@@ -65,15 +69,15 @@ private:
   task<result<void>> erase_spilled();
   task<result<void>> erase_range(storage::offset_range range);
   task<result<void>> erase_in_queue();
-  task<result<void>> tell_followers();
-  task<> tell(erased_follower& follower);
-  void keep_keys(const event_view& event, uint64_t offset, uint64_t stored_ms);
+  void keep_keys(const event_view& event, uint64_t offset,
+                 storage::channel_time stored);
   task<result<void>> commit();
 
   const event_search& search_;
   bus& bus_;
   actors::event_selector& selector_;
   const actors::erase_selection& selection_;
+  discovered_types& types_;
   erased_log& log_;
   const bool only_counts_;
   std::optional<found_log> found_; ///< None if eventd has no log for it.

@@ -35,31 +35,39 @@ replay_with(const found_event& at, const actors::stored_object& replay,
 
 } // namespace
 
-task<result<std::vector<traced_follower>>>
-followers_of(bus& on, const std::string& log) {
-  auto named = actors::named_by(actors::kind_role::log, log);
-  auto channel = log.substr(log.find('/') + 1);
-  auto quoted = '"' + std::string{named.name} + '"';
-  std::vector<traced_follower> all;
+task<result<follower_lists>> followers_in(bus& on, std::string space,
+                                          std::string only_name) {
+  auto quoted = '"' + only_name + '"';
+  follower_lists all;
   for (const auto* kind : actors::kinds()) {
     if (kind->role != actors::kind_role::subscription || kind->is_derived)
       continue;
-    actors::object_query query{kind, std::string{named.namespace_name}, ""};
+    actors::object_query query{kind, space, ""};
     EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
     for (const auto& object : found.objects) {
-      if (object->document().find(quoted) == std::string::npos)
+      if (!only_name.empty() && !object->document().contains(quoted))
         continue;
       // Yields, so that thousands of objects do not hold up other clients.
       co_await net::post(co_await net::this_coro::executor, use_task);
       auto document = actors::parse_document(object->document());
       if (!document)
         continue;
-      if (auto manifest = kind->read_subscription(*document);
-          manifest && manifest->spec.channel == channel)
-        all.push_back({object, std::move(manifest->spec)});
+      if (auto manifest = kind->read_subscription(*document)) {
+        auto& list = all[space + '/' + manifest->spec.channel];
+        list.push_back({object, std::move(manifest->spec)});
+      }
     }
   }
   co_return all;
+}
+
+task<result<std::vector<traced_follower>>>
+followers_of(bus& on, const std::string& log) {
+  auto named = actors::named_by(actors::kind_role::log, log);
+  EVENTD_CO_ASSIGN(auto all,
+                   co_await followers_in(on, std::string{named.namespace_name},
+                                         std::string{named.name}));
+  co_return std::move(all[log]);
 }
 
 task<result<void>> add_replays(bus& on, std::vector<traced_follower>& all,

@@ -18,6 +18,14 @@ struct traced_follower {
     = failure{ec::timeout, "the trace has taken too long"};
 };
 
+/// By the key of their log.
+using follower_lists = std::map<std::string, std::vector<traced_follower>>;
+
+/// Returns the Subscriptions and Triggers of a namespace.
+/// @param only_name if set, those of other logs may be missing
+task<result<follower_lists>> followers_in(bus& on, std::string space,
+                                          std::string only_name);
+
 /// Returns the Subscriptions and Triggers of the log with this key.
 task<result<std::vector<traced_follower>>> followers_of(bus& on,
                                                         const std::string& log);

@@ -135,6 +135,11 @@ public:
   /// Tells the audit log that the request changes nothing.
   void mark_dry_run() { is_dry_run_ = true; }
 
+  /// Adds this to the request's line in the audit log.
+  void describe_change(access::change_details details) {
+    details_ = std::make_unique<access::change_details>(std::move(details));
+  }
+
   // -- for the handlers: the answer -------------------------------------------
 
   // None of these keeps an argument. So a handler can return their task, or
@@ -330,6 +335,7 @@ private:
   bool is_change_ = false;    ///< The audit log waits for its status.
   bool is_streaming_ = false;
   bool is_dry_run_ = false;
+  std::unique_ptr<access::change_details> details_; ///< Null for most requests.
   bool awaits_audit_ = false; ///< The audit line may not be written yet.
 };
 

@@ -107,8 +107,11 @@ result<void> http_session::identify() {
   if (auto rest = access::without_token(query))
     routed_.request.query = query_ = std::move(*rest);
   action_ = action_of_request();
-  if (!caller_->is_checked())
+  if (!caller_->is_checked()) {
+    if (shared().may_be_secured && (shared().is_secured || needs_cluster()))
+      return server_shared::openness_unknown();
     return {};
+  }
   auto known = caller_->identify(access::read_credentials(fields(), query));
   if (known && shared().lacks_roles_for(caller_->who())
       && (request().path != "/metrics" || is_for_service()))
@@ -220,6 +223,10 @@ result<void> http_session::authorize() {
   }
   if (request().kind == &actors::secret_kind)
     EVENTD_TRY(check_account("read or change a Secret"));
+  // A new node gets all data.
+  if (action_.resource == "nodes" && method() == "POST"
+      && action_.subresource != "cordon")
+    EVENTD_TRY(check_account("add a node"));
   auto ok = caller_->hold(action_, weak_from_this());
   const auto& below = action_.subresource;
   is_change_ = ok && below != "events" && below != "members" && below != "calls"

@@ -96,8 +96,12 @@ std::string& http_session::begin(unsigned status, const failure* why) {
   }
   if (shared().stopping)
     keep_alive_ = false;
-  if (std::exchange(is_change_, false))
-    caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
+  if (std::exchange(is_change_, false)) {
+    auto details
+      = details_ ? *std::exchange(details_, nullptr) : access::change_details{};
+    caller_->note_change(
+      action_, status, is_dry_run_ ? "dry run" : details.note, details.changes);
+  }
   output_.clear();
   begin_response(output_, status, date_);
   if (framing_.from_browser && !is_for_service())

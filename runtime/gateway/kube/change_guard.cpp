@@ -11,6 +11,7 @@
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/objects/store/edit_wanted.hpp"
 #include "actors/source/kinds.hpp"
+#include "runtime/gateway/access/audited_changes.hpp"
 #include "runtime/gateway/access/route_rights.hpp"
 #include "runtime/gateway/access/secret_uses.hpp"
 #include "runtime/gateway/access/token_secret.hpp"
@@ -149,14 +150,6 @@ result<void> check_preview(http_session& session,
   return {};
 }
 
-result<void> check_secret_use(http_session& session, std::string_view text) {
-  auto document = EVENTD_TRY(actors::parse_document(text));
-  if (!access::may_pass_secret_on(*session.request().kind, document))
-    return {};
-  return session.check_account(
-    "write a ConfigMap, or an object that runs code or names a Secret");
-}
-
 /// Returns an object of the request's namespace, or null.
 task<result<actors::object_ptr>> find_beside(http_session& session,
                                              const actors::resource_kind& kind,
@@ -164,7 +157,9 @@ task<result<actors::object_ptr>> find_beside(http_session& session,
   if (name.empty())
     co_return actors::object_ptr{};
   actors::object_query what{
-    &kind, std::string{session.request().namespace_name}, std::move(name)};
+    &kind,
+    kind.is_namespaced ? std::string{session.request().namespace_name} : "",
+    std::move(name)};
   EVENTD_CO_ASSIGN(auto found, co_await session.bus().find_objects(what));
   co_return found.objects.empty() ? actors::object_ptr{} : found.objects[0];
 }
@@ -231,8 +226,31 @@ change_after_preview(http_session& session, actors::object_request change) {
   co_return co_await session.bus().change_object(change);
 }
 
+/// An object takes the Secrets with it that it contains or owns.
+task<result<void>> check_removal_by_stranger(http_session& session,
+                                             std::string name) {
+  const auto& kind = *session.request().kind;
+  if (&kind != &actors::namespace_kind) {
+    EVENTD_CO_ASSIGN(auto object, co_await find_beside(session, kind, name));
+    co_return object ? check_secret_use(session, object->document())
+                     : result<void>{};
+  }
+  for (const auto* inside : {&actors::secret_kind, &actors::config_map_kind}) {
+    actors::object_query what{inside, name, ""};
+    EVENTD_CO_ASSIGN(auto found, co_await session.bus().find_objects(what));
+    if (!found.objects.empty())
+      co_return session.check_account(
+        "delete a namespace that has Secrets or ConfigMaps");
+  }
+  co_return result<void>{};
+}
+
 task<result<actors::object_response>>
 change_checked(http_session& session, const actors::object_request& change) {
+  if (change.verb == actors::object_verb::remove
+      && session.is_from_stranger()) {
+    EVENTD_CO_TRY(co_await check_removal_by_stranger(session, change.name));
+  }
   if (!needs_preview(session, change))
     co_return co_await session.bus().change_object(change);
   for (int tries = 1;; ++tries) {
@@ -293,6 +311,14 @@ change_secret(http_session& session, actors::object_request change) {
 
 } // namespace
 
+result<void> check_secret_use(http_session& session, std::string_view text) {
+  auto document = EVENTD_TRY(actors::parse_document(text));
+  if (!access::may_pass_secret_on(*session.request().kind, document))
+    return {};
+  return session.check_account("change a ConfigMap, a role, or an object that "
+                               "runs code or names a Secret");
+}
+
 task<result<access::token_key>> await_signing_key(http_session& session) {
   auto& node = session.shared().authority;
   return find_owner<access::token_key>(
@@ -308,10 +334,25 @@ change_if_allowed(http_session& session, actors::object_request change) {
   if (session.shared().authority.targets())
     if (auto given = actors::parse_json(change.body))
       EVENTD_CO_TRY(check_urls(session, *given));
-  if (session.request().kind == &actors::secret_kind
-      && actors::has_manifest(change) && change.subresource.empty())
+  const auto& kind = *session.request().kind;
+  if (&kind == &actors::secret_kind && actors::has_manifest(change)
+      && change.subresource.empty())
     co_return co_await change_secret(session, change);
-  co_return co_await change_checked(session, change);
+  if (!session.shared().authority.audit.is_open() || change.dry_run
+      || &kind == &actors::secret_kind)
+    co_return co_await change_checked(session, change);
+  actors::object_ptr before;
+  if (change.verb != actors::object_verb::create) {
+    EVENTD_CO_ASSIGN(auto found,
+                     co_await find_beside(session, kind, change.name));
+    before = found;
+  }
+  EVENTD_CO_ASSIGN(auto done, co_await change_checked(session, change));
+  session.describe_change(
+    {.changes = access::describe_changes(
+       before ? before->document() : "",
+       change.verb == actors::object_verb::remove ? "" : done.body)});
+  co_return done;
 }
 
 } // namespace eventd::runtime

@@ -25,6 +25,10 @@ task<result<access::token_key>> await_signing_key(http_session& session);
 task<result<actors::object_request>> parse_change(http_session& session,
                                                   std::string_view body);
 
+/// Checks the caller's account if this object of the request's kind could pass
+/// a Secret on. @errors as `http_session::check_account`
+result<void> check_secret_use(http_session& session, std::string_view text);
+
 /// Asks the CONTROLLER for the change, if the caller's rights allow its result.
 task<result<actors::object_response>>
 change_if_allowed(http_session& session, actors::object_request change);

@@ -107,6 +107,9 @@ task<> remove_all(http_session& session, actors::object_request change) {
     if (options->select.matches(*x))
       chosen.push_back(x);
   }
+  for (size_t i = 0; i < chosen.size() && session.is_from_stranger(); ++i)
+    if (auto ok = check_secret_use(session, chosen[i]->document()); !ok)
+      co_return co_await session.fail(ok.error());
   // A dry run comes first, so that a refused request changes nothing.
   auto trial = change;
   trial.dry_run = true;

@@ -10,6 +10,7 @@
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/base/net/url.hpp"
 #include "runtime/gateway/access/token_secret.hpp"
+#include "runtime/gateway/kube/listed_tokens.hpp"
 #include "runtime/gateway/kube/object_answers.hpp"
 #include "runtime/gateway/kube/routes.hpp"
 #include "runtime/gateway/kube_api/protobuf.hpp"
@@ -60,9 +61,11 @@ json::object user_status(const access::identity& who) {
   return {{"userInfo", user}};
 }
 
-result<json::object> sign_token(const access::token_key& key,
-                                const actors::stored_object& account,
-                                const json::object& spec, int64_t now_ms) {
+task<result<json::object>> issue_token(http_session& session,
+                                       actors::object_ptr account,
+                                       const json::object& spec) {
+  EVENTD_CO_ASSIGN(auto key, co_await await_signing_key(session));
+  auto now_ms = session.shared().authority.options.wall_ms();
   std::optional<failure> problem;
   actors::strict_reader in{spec, "spec", problem};
   auto seconds = in.integer("expirationSeconds").value_or(token_s_default);
@@ -73,19 +76,28 @@ result<json::object> sign_token(const access::token_key& key,
   auto audiences = actors::strings_in(in.any("audiences"));
   in.done();
   if (problem)
-    return *problem;
+    co_return *problem;
   access::identity who{
-    access::account_user(account.namespace_name(), account.name()),
+    access::account_user(account->namespace_name(), account->name()),
     {},
     ((now_ms + 999) / 1'000 + seconds) * 1'000};
-  who.account_uid = actors::string_at(
-    actors::parse_document(account.document()).value(), "metadata.uid");
+  EVENTD_CO_ASSIGN(auto listed,
+                   co_await list_token(session, account, who.expires_ms));
+  who.account_uid = listed
+                      ? access::uid_of_listed_token(*listed)
+                      : std::string{actors::string_at(
+                          actors::parse_document(account->document()).value(),
+                          "metadata.uid")};
   auto claims = access::claims_of(who);
   claims["iat"] = now_ms / 1'000;
   if (!audiences.empty())
     claims["aud"] = json::array(audiences.begin(), audiences.end());
-  return json::object{{"token", key.sign(claims)},
-                      {"expirationTimestamp", format_time(who.expires_ms)}};
+  json::object status{{"expirationTimestamp", format_time(who.expires_ms)}};
+  if (listed)
+    claims["jti"] = status["name"]
+      = actors::string_at(*listed, "metadata.name");
+  status["token"] = key.sign(claims);
+  co_return status;
 }
 
 /// The path is /api/v1/namespaces/NAMESPACE/serviceaccounts/NAME/token.
@@ -104,7 +116,6 @@ access::action token_action(std::string_view path) {
 task<result<json::object>> token_status(http_session& session,
                                         const json::object& spec) {
   auto& caller = *session.caller();
-  auto& node = session.shared().authority;
   if (!caller.is_checked())
     co_return failure{ec::method_not_allowed,
                       "this eventd has no authentication, so it needs no "
@@ -119,12 +130,9 @@ task<result<json::object>> token_status(http_session& session,
   if (found.objects.empty())
     co_return failure{ec::not_found,
                       "serviceaccounts \"" + query.name + "\" not found"};
-  auto key = co_await await_signing_key(session);
-  auto made
-    = key ? sign_token(*key, *found.objects[0], spec, node.options.wall_ms())
-          : key.error();
+  auto made = co_await issue_token(session, found.objects[0], spec);
   if (made)
-    caller.note_change(what, 201, {});
+    caller.note_change(what, 201, actors::string_at(*made, "name"));
   co_return made;
 }
 

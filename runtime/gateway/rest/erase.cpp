@@ -4,6 +4,8 @@
 // POST …/erase: erases single events, in one log or in a whole namespace.
 
 #include "runtime/gateway/bus/erase.hpp"
+#include "actors/base/text/token.hpp"
+#include "runtime/gateway/bus/kept_receipts.hpp"
 
 #include <algorithm>
 
@@ -28,6 +30,7 @@ constexpr size_t named_offsets_max = 1'000;
 struct erase_query {
   std::optional<actors::event_filter> filter;
   erase_order order;
+  std::string id = actors::new_token().substr(0, 16); ///< Of the receipt.
 };
 
 failure bad_parameter(const query_parameter& given, const std::string& why) {
@@ -86,10 +89,19 @@ result<void> take_erase_parameter(const query_parameter& given,
     order.epoch = incarnation{*epoch};
     return {};
   }
-  if (given.name != "dryRun")
+  if (given.name == "receipt") {
+    query.id = given.value;
+    return is_receipt_id(query.id)
+             ? result<void>{}
+             : bad_parameter(given, " must have up to 63 lower-case letters, "
+                                    "digits and dashes");
+  }
+  if (given.name != "dryRun" && given.name != "force")
     return unknown_parameter(given);
-  order.selection.is_dry_run = given.value == "true";
-  if (!order.selection.is_dry_run && given.value != "false")
+  auto& flag
+    = given.name == "force" ? order.is_forced : order.selection.is_dry_run;
+  flag = given.value == "true";
+  if (!flag && given.value != "false")
     return bad_parameter(given, " must be true or false");
   return {};
 }
@@ -140,42 +152,100 @@ result<void> check_permissions(http_session& session,
   return {};
 }
 
-task<result<boost::json::object>> erase_for(http_session& session) {
-  EVENTD_CO_ASSIGN(auto body,
-                   co_await session.read_body(limits::small_body_bytes_max));
-  EVENTD_CO_ASSIGN(auto query, parse_erase_query(session.request(), body));
-  EVENTD_CO_TRY(check_permissions(session, query));
-  auto is_dry_run = query.order.selection.is_dry_run;
-  if (is_dry_run)
-    session.mark_dry_run();
-  else // The node may be killed before it answers.
-    session.caller()->note_change(session.action(), 202, "begun");
+task<result<boost::json::object>> search_and_erase(http_session& session,
+                                                   erase_order order) {
   // An erase that has begun goes on without its client.
-  event_search search{session.bus(), [&session, is_dry_run] {
+  event_search search{session.bus(),
+                      [&session, is_dry_run = order.selection.is_dry_run] {
                         return session.shared().draining
                                || (is_dry_run && session.has_client_left());
                       }};
   search_ticker ticker{session};
   search.on_searched = [&ticker](uint64_t more) { return ticker.add(more); };
   const auto& who = *session.caller();
-  erase_caller caller{[&who](const std::string& log) {
-                        return who.may(access::on_events("get", log));
-                      },
-                      [&who](const actors::stored_object& x) {
-                        return who.may({"get", x.kind->group, x.kind->plural,
-                                        "", x.namespace_name(), x.name()});
-                      }};
-  co_return co_await run_erase(search, query.order, caller);
+  auto may = [&who](std::string_view verb, const actors::stored_object& x) {
+    return who.may(
+      {verb, x.kind->group, x.kind->plural, "", x.namespace_name(), x.name()});
+  };
+  erase_caller caller{
+    [&who](const std::string& log) {
+      return who.may(access::on_events("get", log));
+    },
+    [may](const auto& x) { return may("get", x); },
+    [may](const auto& x) { return may("update", x) || may("patch", x); }};
+  co_return co_await run_erase(search, order, caller);
+}
+
+task<result<boost::json::object>> erase_for(http_session& session) {
+  EVENTD_CO_ASSIGN(auto body,
+                   co_await session.read_body(limits::small_body_bytes_max));
+  EVENTD_CO_ASSIGN(auto query, parse_erase_query(session.request(), body));
+  EVENTD_CO_TRY(check_permissions(session, query));
+  if (query.order.selection.is_dry_run) {
+    session.mark_dry_run();
+    co_return co_await search_and_erase(session, query.order);
+  }
+  kept_receipt kept{query.order.namespace_name, query.id,
+                    session.caller()->who().user};
+  // Other errors, as of a full disk, must not keep events from being erased.
+  if (auto begun = co_await begin_receipt(session.bus(), kept);
+      !begun && begun.error() == ec::already_exists)
+    co_return failure{ec::already_exists,
+                      "an earlier erase has the receipt '" + query.id + "'",
+                      "receipt"};
+  auto note = "receipt " + query.id + (query.order.is_forced ? ", forced" : "");
+  // The node may be killed before it answers.
+  session.caller()->note_change(session.action(), 202, "begun; " + note);
+  session.describe_change({.note = note});
+  auto receipt = co_await search_and_erase(session, query.order);
+  if (receipt) {
+    (*receipt)["id"] = query.id;
+    kept.receipt = *receipt;
+  }
+  auto stored = co_await end_receipt(session.bus(), kept);
+  if (receipt && !stored)
+    (*receipt)["notKept"] = stored.error().detail;
+  co_return receipt;
+}
+
+/// A receipt names the subscribers, so it is for its author, and for those who
+/// may erase in the whole namespace and see its Subscriptions.
+task<result<boost::json::object>> receipt_for(http_session& session) {
+  auto& caller = *session.caller();
+  kept_receipt which{std::string{session.request().namespace_name},
+                     std::string{session.request().name}};
+  auto found = co_await find_receipt(session.bus(), which);
+  if (!found || found->user != caller.who().user) {
+    auto key = which.space + "/-";
+    auto erasing = access::on_events("create", key);
+    erasing.name = "";
+    erasing.subresource = "erase";
+    EVENTD_CO_TRY(caller.check(erasing));
+    EVENTD_CO_TRY(caller.check(
+      {"list", "messaging.knative.dev", "subscriptions", "", which.space}));
+  }
+  EVENTD_CO_TRY(found);
+  co_return found->receipt;
+}
+
+task<> answer_receipt(http_session& session,
+                      result<boost::json::object> receipt) {
+  if (!receipt)
+    co_return co_await session.fail(receipt.error());
+  result<std::string> text = boost::json::serialize(*receipt);
+  co_await session.answer_json(text);
 }
 
 } // namespace
 
 task<> handle_erase(http_session& session) {
   auto receipt = co_await erase_for(session);
-  if (!receipt)
-    co_return co_await session.fail(receipt.error());
-  result<std::string> text = boost::json::serialize(*receipt);
-  co_await session.answer_json(text);
+  co_await answer_receipt(session, std::move(receipt));
+}
+
+task<> handle_receipt(http_session& session) {
+  auto receipt = co_await receipt_for(session);
+  co_await answer_receipt(session, std::move(receipt));
 }
 
 } // namespace eventd::runtime

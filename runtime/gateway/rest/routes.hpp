@@ -47,7 +47,9 @@ task<> handle_cluster(http_session& session);
 task<> handle_safe_to_stop(http_session& session);
 task<> handle_backup(http_session& session);
 task<> handle_backup_confirmation(http_session& session);
+task<> handle_receipt(http_session& session);
 task<> handle_reclaim(http_session& session);
+task<> handle_audit(http_session& session);
 task<> handle_log_level(http_session& session);
 task<> handle_history(http_session& session);
 task<> handle_openapi(http_session& session);
@@ -109,6 +111,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    handle_channel_move, route_kinds::logs, "move"},
   {"/v1/namespaces/{namespace}/erase", "POST", handle_erase, route_kinds::logs,
    "erase"},
+  for_identified({"/v1/namespaces/{namespace}/receipts/{name}", "GET",
+                  handle_receipt, route_kinds::none, "", "receipts"}),
 
   for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/members", "GET",
                handle_members, route_kinds::groups, "members"}),
@@ -150,6 +154,7 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   {"/v1/reclaim", "POST", handle_reclaim, route_kinds::none, "", "reclaims"},
   {"/v1/log-level", "GET, PUT", handle_log_level, route_kinds::none, "",
    "loglevels"},
+  {"/v1/audit", "GET", handle_audit, route_kinds::none, "", "auditlogs"},
   for_identified({"/v1/history", "GET", handle_history}),
   for_everybody({"/v1/openapi.json", read_only, handle_openapi}),
   from_the_start(for_probes({"/healthz", read_only, handle_life})),

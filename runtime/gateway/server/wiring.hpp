@@ -135,6 +135,14 @@ struct server_shared : bus_shared {
   std::atomic<bool> was_ready{false};
   /// Logins of AMQP and its management API wait while it is set.
   std::atomic<bool> is_importing{options.access.has_definitions};
+  /// A node without authentication serves a cluster's data only once it knows
+  /// that no node has secured that cluster.
+  std::atomic<bool> may_be_secured{false};
+  std::atomic<bool> is_secured{false};
+  static failure openness_unknown() {
+    return {ec::not_ready,
+            "the node does not know yet whether its cluster is secured"};
+  }
   /// The definitions have users, so logins are checked even if none is stored.
   std::atomic<bool> expects_users{false};
   /// Until then, by `mono_us`, a balancer may rely on its last probe.

@@ -93,3 +93,20 @@ TEST_CASE("a channel forgets the keys of erased events beyond their limit",
   CHECK(keys.limit() == 3);
   CHECK(keys.limit() == 0);
 }
+
+TEST_CASE("an erase rewrites only one page of the earlier keys",
+          "[actors][channel][erase]") {
+  erased_keys keys;
+  for (uint64_t i = 0; i < erased_keys::keys_max - 1; ++i)
+    keys.add(std::to_string(i), log_offset{i}, {log_time{i}, log_time{i}});
+  std::string joined;
+  for (const auto& row : keys.take_changes(channel_id{1}, true).rows)
+    joined += row.cursor;
+  CHECK(erased_keys{joined}.encode() == keys.encode());
+  keys.add("last", log_offset{1}, {log_time{1}, log_time{1}});
+  auto changes = keys.take_changes(channel_id{1}, true).rows;
+  REQUIRE(changes.size() == 2); // The secret, and the page.
+  CHECK(changes[1].cursor.size() < joined.size() / 20);
+  CHECK(keys.take_changes(channel_id{1}, false).rows[0].cursor
+        == keys.encode());
+}

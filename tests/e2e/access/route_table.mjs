@@ -69,6 +69,7 @@ export const table = [
   [`GET ${v1}/channels/c/scheduled/event?id=missing&source=s`, 404, 'view', 'get channels/events c'],
   [`POST ${v1}/channels/c/erase?subject=nobody`, 200, 'right', 'create channels/erase', {}],
   [`POST ${v1}/channels/c/move?to=kafka&dryRun=true`, 409, 'right', 'create channels/move', {}],
+  [`GET ${v1}/receipts/none`, 404, 'right', ['create channels/erase', 'list subscriptions']],
   [`POST ${v1}/erase?subject=nobody&dryRun=true`, 200, 'right',
     ['create channels/erase', 'create brokers/erase', 'create queues/erase'], {}],
   [`POST ${v1}/queues/missing/purge`, 404, 'edit', 'create queues/consumers missing'],
@@ -183,6 +184,7 @@ export const table = [
   ['POST /v1/backup/confirm?wrong', 400, 'right', 'create backups'],
   ['GET /v1/connections', 200, 'right', 'get connections'],
   ['POST /v1/reclaim?wrong', 400, 'right', 'create reclaims'],
+  ['GET /v1/audit', 200, 'right', 'get auditlogs'],
   ['GET /v1/log-level', 200, 'right', 'get loglevels'],
   ['PUT /v1/log-level', 400, 'right', 'update loglevels', {}],
   // The node is not part of a cluster.

@@ -14,7 +14,7 @@ import { run } from '../commands/command_tools.mjs';
 import { binDir, freePort, launch, startSink } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { Scene, channelRef, events } from '../support/scene.mjs';
-import { User, launchChecking, launchSecured, newFolder } from '../support/secured.mjs';
+import { User, bindingOf, launchChecking, launchSecured, newFolder } from '../support/secured.mjs';
 
 const needsRoot = { skip: process.getuid() !== 0 && 'NOT RUN: only root can be another user' };
 const nobody = 65534;
@@ -42,6 +42,7 @@ test('another account of the machine may do all that involves no secret', needsR
   for (const [flags, refused] of [[[], 403], [['--insecure'], undefined]]) {
     const at = new Scene(t, await launch(t, flags));
     await at.create('Secret', 'key', { stringData: { token: 'x' } });
+    await at.create('ConfigMap', 'own');
     await at.create('Subscription', 'signed', subscription('signed', signed));
     const subscriptions = at.pathOf('Subscription');
     for (const [method, path, body, usual, isSecret] of [
@@ -56,7 +57,14 @@ test('another account of the machine may do all that involves no secret', needsR
       ['PATCH', `${subscriptions}/plain`, { metadata: { annotations: signed } }, 200, true],
       ['PATCH', `${subscriptions}/signed`, { spec: { subscriber: { uri: 'http://127.0.0.1:9/x' } } }, 200, true],
       ['POST', at.pathOf('ConfigMap'), { metadata: { name: 'm' } }, 201, true],
+      ['POST', at.pathOf('ServiceAccount'), { metadata: { name: 'a' }, imagePullSecrets: [{ name: 'key' }] }, 201, true],
+      ['POST', at.pathOf('RoleBinding'), { metadata: { name: 'r' }, ...bindingOf('ClusterRole', 'admin') }, 201, true],
+      ['POST', '/v1/cluster/nodes', {}, 404, true],
+      ['DELETE', `${subscriptions}/plain`, undefined, 200],
+      ['DELETE', `${subscriptions}/signed`, undefined, 200, true],
+      ['DELETE', at.pathOf('ConfigMap'), undefined, 200, true],
       ['DELETE', at.pathOf('Secret', 'key'), undefined, 200, true],
+      ['DELETE', '/api/v1/namespaces/npm', undefined, 200, true],
     ])
       has({ flags, method, path, status: await asNobody(at, method, path, body) }, { status: (isSecret && refused) || usual });
   }

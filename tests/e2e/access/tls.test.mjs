@@ -158,7 +158,7 @@ it('a new certificate is used when its key is there, and connections stay', asyn
   replaceFile(first.keyFile, second.key);
   await until(shown, 'second');
   for (const [options, why] of [
-    [{ seconds: -60 }, /has expired/], [{ startsIn: 1800 }, /is not valid yet/],
+    [{ seconds: -60 }, /has expired/], [{ startsIn: 1800 }, /is not yet valid/],
     [{ usage: 'clientAuth' }, /purpose/], [{ host: 'DNS:other.example' }, /not valid for 127.0.0.1/],
   ]) {
     const bad = authority.issue('/CN=bad', { usage: 'serverAuth', ...options });

@@ -179,7 +179,12 @@ test('each import tells of typos, and a start of what the file lacks', async (t)
 });
 
 test('a restart brings back no user or password, until the file changes', async (t) => {
-  const definitions = (...more) => ({ users: ['boss', 'left', 'leaked', ...more].map((name) => ({ name, password: 'old', tags: 'administrator' })) });
+  const definitions = (...more) => ({
+    users: ['boss', 'left', 'leaked', ...more].map((name) => ({ name, password: 'old', tags: 'administrator' })),
+    permissions: [{ user: 'boss', vhost: '/', ...everything }],
+    queues: [{ vhost: '/', name: 'transient', durable: false }],
+    bindings: [{ vhost: '/', source: 'amq.fanout', destination: 'transient', destination_type: 'queue' }],
+  });
   const flags = importing(t, definitions());
   const node = await launchManaged(t, flags);
   const logins = () => Promise.all(['left:old', 'leaked:old', 'leaked:new'].map((login) => apiAt(node.apiUrl, login)('GET whoami')));
@@ -189,6 +194,8 @@ test('a restart brings back no user or password, until the file changes', async 
   writeFileSync(flags[1], JSON.stringify(definitions(), null, 2));
   await stop(node, 'SIGKILL').then(node.start);
   has(await logins(), [{ status: 401 }, { status: 401 }, { status: 200 }]);
+  has(await boss('POST exchanges/%2F/amq.fanout/publish', { routing_key: '', properties: {}, payload: 'x', payload_encoding: 'string' }),
+    { body: { routed: true } });
   writeFileSync(flags[1], JSON.stringify(definitions('more')));
   await stop(node, 'SIGTERM').then(node.start);
   has(await logins(), [{ status: 200 }, { status: 200 }, { status: 401 }]);

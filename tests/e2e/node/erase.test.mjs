@@ -230,7 +230,7 @@ test('erasing needs a permission of its own, and is audited', async (t) => {
   has(await erase(officer, { filter: 'data.age > 30', dryRun: true }), { status: 403 });
   has(await erase(officer, jo), erased(2));
   has(await erase(officer, { ...jo, dryRun: true }), erased(0));
-  for (const [status, reason] of [[202, 'begun'], [200, undefined], [200, 'dry run']])
+  for (const [status, reason] of [[202, /^begun; receipt \w+$/], [200, /^receipt \w+$/], [200, 'dry run']])
     await admin.audited({ user: officer.name, subresource: 'erase', status, reason }, 'changes');
 });
 

@@ -13,7 +13,9 @@ export async function eraseEvents(scene) {
   await at.expect(404, 'eraseEvents', { body: { subject: 's' } });
   await at.createChannel();
   await at.expect(202, 'publishEvents', { body: events(3).map((x) => ({ ...x, subject: 's' })) });
-  has(await at.expect(200, 'eraseEvents', { body: { offset: [1] } }), { events: 1, complete: true });
+  has(await at.expect(200, 'eraseEvents', { body: { offset: [1], receipt: 'case-1', force: true } }), { events: 1, complete: true });
+  has(await at.expect(200, 'getEraseReceipt', { name: 'case-1' }), { id: 'case-1', events: 1 });
+  await at.expect(404, 'getEraseReceipt');
   has(await at.send('readEvents'), { headers: { 'eventd-erased': '1' } });
   has(await at.expect(200, 'eraseEventsInNamespace', { body: { subject: 's' } }), { events: 2, logs: [{ name: 'c' }] });
   for (const id of ['eraseEvents', 'eraseEventsInNamespace'])

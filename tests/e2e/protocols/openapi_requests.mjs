@@ -344,6 +344,9 @@ async function operateNode(at) {
   await at.expect(200, 'getMetrics');
   await at.expect(200, 'setLogLevel', { body: { level: (await at.expect(200, 'getLogLevel')).level } });
   await at.expect(400, 'setLogLevel', { body: { level: 'loud' } });
+  await at.expect(200, 'readAuditLog', { node: 1, log: 'changes', since: '2020-01-01T00:00:00Z' });
+  await at.expect(200, 'readAuditLog', { after: 'none' });
+  await at.expect(404, 'readAuditLog', { node: 2 });
   await at.expect(200, 'takeBackup', { withoutMajority: true });
   await at.expect(200, 'takeBackup', { withoutMajority: false });
   await at.expect(200, 'confirmBackup');

@@ -84,7 +84,7 @@ const groupOf = (resource) => [
   [/role/, 'rbac.authorization.k8s.io'],
   [/channels|subscriptions/, 'messaging.knative.dev'],
   [/brokers|triggers/, 'eventing.knative.dev'],
-  [/groups|cluster|backups|reclaims|loglevels|nodes|filesources|webhooksources|queues|connections/, 'eventd.dev'],
+  [/groups|cluster|backups|reclaims|loglevels|auditlogs|tokens|nodes|filesources|webhooksources|queues|connections/, 'eventd.dev'],
   [/sources/, 'sources.knative.dev'],
   [/deployments/, 'apps'],
 ].find(([names]) => names.test(resource))?.[1] ?? '';

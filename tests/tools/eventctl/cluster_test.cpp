@@ -149,13 +149,14 @@ TEST_CASE("a change that the cluster refuses is told and is an exit code",
 
 TEST_CASE("a command line that is not understood is told in the user's words",
           "[eventctl][commands]") {
-  CHECK(refusal_of({"aply", "-f", "x"})
-        == "eventctl: 'aply' is not a command; there are create, update, "
-           "apply, get, describe, delete, logs, publish, read, watch, "
-           "scheduled, erase, failed, trace, subscription, trigger, members, "
-           "call, work, drain, connections, consumers, messages, purge, "
-           "cluster, move, backup, reclaim, log-level, kubeconfig, help, "
-           "version, completion");
+  CHECK(
+    refusal_of({"aply", "-f", "x"})
+    == "eventctl: 'aply' is not a command; there are create, update, "
+       "apply, get, describe, delete, logs, publish, read, watch, "
+       "scheduled, erase, failed, trace, subscription, trigger, members, "
+       "call, work, drain, connections, consumers, messages, purge, "
+       "cluster, move, backup, reclaim, audit, log-level, kubeconfig, help, "
+       "version, completion");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");
   CHECK(refusal_of({"publish", "default/orders", "--typ", "a"})

@@ -18,6 +18,7 @@ TEST_CASE("a URL in the log has only its scheme and host", "[debug_log]") {
         {"http://a?next=http://b/c", "http://a"},
         {"https:/a/key https//a/key", "https:/a https//a"},
         {"nats://u:p/w@h, u:p@h/v, jo@h", "nats://..., h, jo@h"},
+        {"http://u:pw:h:80 http://[::1]:80/a", "http://u:... http://[::1]:80"},
         {"://", "://"}})
     CHECK(without_url_secrets(text) == shown);
 }
