@@ -274,7 +274,7 @@ bool await_ready(const node& which, const sigset_t& signals) {
   for (auto ready = which.is_ready(); !ready; ready = which.is_ready()) {
     if (std::exchange(told, ready.error().detail) != ready.error().detail)
       notify("STATUS=not ready: " + told);
-    if (which.has_joined_secured_cluster() || took_while_waiting(signals))
+    if (!which.may_serve_cluster() || took_while_waiting(signals))
       return false;
   }
   return true;
@@ -319,16 +319,11 @@ int run(node& started, const config& settings, const sigset_t& signals) {
   }
   notify("STOPPING=1\nSTATUS=stopping");
   started.leave_balancers([&] { return took(signals); });
-  auto must_not_serve = started.has_joined_secured_cluster();
+  auto allowed = started.may_serve_cluster();
   spdlog::info("draining");
   started.stop();
   spdlog::info("stopped");
-  if (must_not_serve)
-    return refuse({eventd::ec::invalid_config,
-                   "the cluster has authentication, but this node would serve "
-                   "its data to anybody. Start it with the flags of the other "
-                   "nodes, such as --tls, or add --insecure"});
-  return 0;
+  return allowed ? 0 : refuse(allowed.error());
 }
 
 } // namespace

@@ -71,8 +71,9 @@ bool erase_gate::remember(const std::vector<erased_key>& keys) {
         logged_ms == 0)
       stored.log.value = now.log.value - std::min(now.log.value, wall_age_ms);
     // Only the leader knows the age, because an outage does not count.
-    if (std::cmp_greater_equal(age_ms(stored, now),
-                               host_.settings().longest_window_ms()))
+    if (!host_.settings().may_be_stale
+        && std::cmp_greater_equal(age_ms(stored, now),
+                                  host_.settings().longest_window_ms()))
       continue;
     keys_.add(key, log_offset{offset}, stored);
     is_needed = true;

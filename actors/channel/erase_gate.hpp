@@ -22,6 +22,8 @@ public:
 
   void start(const channel_place& place) {
     keys_ = erased_keys{place.erased_keys};
+    if (place.has_unpaged_keys)
+      keys_.touch_all();
     meter_.start(place);
   }
 

@@ -33,8 +33,6 @@ erased_keys::erased_keys(std::string_view row) {
   }
   if (!in.ok())
     known_.clear();
-  if (!row.empty())
-    touch_all();
 }
 
 size_t erased_keys::page_of(const print_words& print) {

@@ -37,7 +37,7 @@ public:
   /// keys, spread by their fingerprints. So an erase rewrites few earlier keys.
   /// @param has_pages false: one row has all, as 0.14 expects
   storage::put_cursors take_changes(channel_id channel, bool has_pages);
-  /// Call it if the changes may not have been stored.
+  /// Call it if the pages may lack keys, as after a failed write.
   void touch_all() { changed_.set(); }
 
   bool empty() const { return known_.empty(); }
@@ -70,7 +70,6 @@ private:
   std::string encoded_secret() const;
 
   sip_words secret_ = {};
-  /// At first all, because 0.14 may have stored the keys.
   std::bitset<storage::erased_key_pages> changed_;
   std::map<print_words, original> known_;
 };

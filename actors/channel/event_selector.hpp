@@ -27,10 +27,12 @@ public:
 
   const event_filter& filter() const { return filter_; }
 
-  const name_census& names() const { return names_; }
-
   /// Returns the counts since the last call.
-  erase_tally take_tally() { return std::exchange(tally_, {}); }
+  erase_tally take_tally() {
+    tally_.seen_names.assign_range(names_.seen);
+    tally_.missed_names.assign_range(names_.missed);
+    return std::exchange(tally_, {});
+  }
 
   /// @param at none for a delayed event, or one that a source keeps
   bool selects(const event_view& event, std::optional<log_offset> at) {

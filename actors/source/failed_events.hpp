@@ -4,11 +4,10 @@
 #pragma once
 
 #include <set>
-
-#include "actors/channel/event_selector.hpp"
 #include <vector>
 
 #include "actors/base/protocol/inquiry.hpp"
+#include "actors/channel/event_selector.hpp"
 #include "actors/source/source_outbox.hpp"
 #include "actors/source/source_position.hpp"
 

@@ -42,6 +42,10 @@ public:
       write_soon();
   }
 
+  /// The row with the changes may have erased events. So it goes as soon as a
+  /// whole position has replaced it, and that write lasts until then.
+  void drop_changes() { must_drop_changes_ = true; }
+
   void write_if_due(int64_t now_ms) {
     if (due_ms_ <= now_ms)
       write();
@@ -62,7 +66,7 @@ private:
     is_writing_ = true;
     has_changed_ = false;
     due_ms_ = source_env::never;
-    auto serial = ++serial_;
+    ++serial_;
     callers_.append_range(std::exchange(next_callers_, {}));
     auto next = position_.next_write(finder_.uses_claims());
     if (next.text.size() > limits::position_bytes_max)
@@ -72,16 +76,28 @@ private:
     cursor_commit row{next.is_whole ? uid : changes_row(uid),
                       storage::no_channel, std::move(next.text),
                       has_waiter() || !callers_.empty() || env_.is_stopping()};
+    commit(std::move(row), [this, is_whole = next.is_whole, step = next.step] {
+      if (!is_whole || !must_drop_changes_)
+        return succeed(is_whole, step);
+      commit({changes_row(env_.order().uid), storage::no_channel, {}, true},
+             [this, step] {
+               must_drop_changes_ = false;
+               succeed(/*is_whole=*/true, step);
+             });
+    });
+  }
+
+  void commit(cursor_commit row, const std::function<void()>& then) {
     // An answer of `unit_t` is an empty message. In CAF 0.17, only the
     // continuation of an untyped request accepts that.
     auto home = caf::actor_cast<caf::actor>(env_.wiring().home);
     env_.ask(home, atom::commit_v, std::move(row))
       .then(
-        [this, serial, is_whole = next.is_whole, step = next.step] {
+        [this, serial = serial_, then] {
           if (serial == serial_)
-            succeed(is_whole, step);
+            then();
         },
-        [this, serial](const caf::error& why) {
+        [this, serial = serial_](const caf::error& why) {
           if (serial == serial_)
             fail(from_caf(why).detail);
         });
@@ -122,6 +138,7 @@ private:
   const position_finder& finder_;
   source_position& position_;
   bool is_writing_ = false;
+  bool must_drop_changes_ = false;
   bool has_changed_ = false; ///< Since the last write began.
   uint64_t serial_ = 0;      ///< Only the answer to the newest write counts.
   int64_t due_ms_ = source_env::never;

@@ -540,8 +540,10 @@ private:
     answer.erased = selector.take_tally();
     auto is_erased
       = [&](const outgoing_event& event) { return marks.contains(event.mark); };
-    if (!only_counts)
+    if (!only_counts) {
       sender_.forget(is_erased);
+      writer_.drop_changes();
+    }
     if (const auto* outbox = sender_.outbox())
       answer.total = outbox->count([&](const outgoing_event& event) {
         return event.mark.empty()

@@ -3930,6 +3930,9 @@ components:
         notKept:
           type: string
           description: Why eventd could not keep a copy of the receipt.
+        unfinished:
+          type: boolean
+          description: The erase is running, or was interrupted. Its counts are unknown, and shown as 0.
         shortened:
           type: boolean
           description: The copy that eventd keeps lacks a list that was too long.
@@ -4003,6 +4006,11 @@ components:
         epoch:
           type: integer
           format: int64
+        deletedReplays:
+          type: array
+          description: The Replays that were deleted, because their filter had a value of the erase.
+          items:
+            type: string
         engine:
           type: string
           description: Set if an engine has its events, which stay there.

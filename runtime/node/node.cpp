@@ -347,13 +347,17 @@ result<void> node::has_started() const {
   return {};
 }
 
-bool node::has_joined_secured_cluster() const {
-  return gateway_->first_worker().shared().is_secured;
+result<void> node::may_serve_cluster() const {
+  const auto& shared = gateway_->first_worker().shared();
+  if (shared.security == cluster_security::secured)
+    return shared.why_not_open();
+  return {};
 }
 
 result<void> node::has_roles() const {
-  if (gateway_->first_worker().shared().may_be_secured)
-    return server_shared::openness_unknown();
+  if (const auto& shared = gateway_->first_worker().shared();
+      shared.security != cluster_security::open)
+    return shared.why_not_open();
   if (settings_.access.checks_callers && !gateway_->authority().now().rights)
     return failure{ec::not_ready, "the node does not know the roles yet"};
   if (gateway_->first_worker().shared().is_importing)
@@ -460,10 +464,12 @@ void node::serve() {
   wiring.is_behind = [map = map_] { return map->is_behind(); };
   wiring.version = EVENTD_VERSION;
   auto& worker = gateway_->first_worker();
-  worker.shared().may_be_secured = cluster_ && settings_.access.checks_accounts;
+  auto may_be_secured = cluster_ && settings_.access.checks_accounts;
+  if (may_be_secured)
+    worker.shared().security = cluster_security::unknown;
   gateway_->serve(std::move(wiring));
-  if (worker.shared().may_be_secured)
-    spawn(worker.context(), check_for_secured_cluster(worker));
+  if (may_be_secured)
+    spawn(worker.context(), watch_cluster_security(worker));
   spawn(worker.context(),
         record_history(worker.bus(), history_, queues_->wall_ms));
 }

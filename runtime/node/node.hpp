@@ -69,10 +69,9 @@ public:
   /// Whether it can serve all requests, or why not. Any thread.
   result<void> is_ready() const;
 
-  /// Whether it has no authentication, unlike its cluster. It then serves
-  /// nobody.
-  /// @pre `stop` was not called.
-  bool has_joined_secured_cluster() const;
+  /// Fails if it has no authentication, unlike its cluster. It then serves
+  /// nobody. @pre `stop` was not called
+  result<void> may_serve_cluster() const;
 
   actors::node_memory& memory() const { return *stats_->memory; }
 

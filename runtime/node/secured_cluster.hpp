@@ -7,9 +7,8 @@
 
 namespace eventd::runtime {
 
-/// For a node without authentication: finds out whether another node of its
-/// cluster has published a key for tokens. It then sets
-/// `server_shared::is_secured`, or else clears `may_be_secured`.
-task<> check_for_secured_cluster(io_worker& worker);
+/// For a node without authentication: keeps `server_shared::security` up to
+/// date. A cluster is secured once a node has published a key for tokens.
+task<> watch_cluster_security(io_worker& worker);
 
 } // namespace eventd::runtime

@@ -73,6 +73,20 @@ result<audit_lines> fetch_audit(const globals& shared,
   for (const auto& node : auto{all.nodes})
     if (!all.asked.contains(node))
       EVENTD_TRY(fetch_audit_of(server, path, node, all));
+  for (const auto& entry : all.entries)
+    if (auto node = text_at(entry, {"name"});
+        text_at(entry, {"resource"}) == "nodes"
+        && text_at(entry, {"verb"}) == "delete"
+        && text_at(entry, {"subresource"}).empty()
+        && text_at(entry, {"status"}).starts_with('2')
+        && all.nodes.insert(node).second)
+      all.problems.push_back("node " + node + " was removed at "
+                             + text_at(entry, {"time"})
+                             + ", so its lines are only in its own files");
+  if (!shared.scope.flag.empty())
+    std::erase_if(all.entries, [space = shared.scope.ns()](const auto& entry) {
+      return text_at(entry, {"namespace"}) != space;
+    });
   std::ranges::stable_sort(all.entries, {}, [](const auto& entry) {
     return text_at(entry, {"time"});
   });

@@ -154,7 +154,8 @@ result<void> store_object(const globals& shared, creation& x) {
       std::cerr << "warning: this token is not listed, and cannot be revoked "
                    "on its own\n";
     else
-      std::cerr << "to revoke it: eventctl delete token " << listed << '\n';
+      std::cerr << "to revoke it: eventctl delete token " << listed << " -n "
+                << text_at(object, {"metadata", "namespace"}) << '\n';
   }
   if (shared.output == "json")
     std::cout << to_pretty_json(object);

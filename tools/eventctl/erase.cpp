@@ -113,6 +113,11 @@ result<std::string> erase_path(tools::http_client& server,
   return channel.error();
 }
 
+std::string_view namespace_in(std::string_view erase_path) {
+  erase_path.remove_prefix(std::string_view{"/v1/namespaces/"}.size());
+  return take_word(erase_path, '/');
+}
+
 uint64_t count_at(const json::value& from, const char* name) {
   return parse_number(text_at(from, {name})).value_or(0);
 }
@@ -146,11 +151,24 @@ std::vector<std::string> lines_at(const json::value& from, const char* name) {
   return texts;
 }
 
+std::string summary_of(const json::value& receipt) {
+  auto is_dry_run = is_set(receipt, "dryRun");
+  auto place = " in the namespace " + text_at(receipt, {"namespace"})
+               + (is_dry_run ? "" : " at " + text_at(receipt, {"time"}));
+  if (is_set(receipt, "unfinished"))
+    return "began to erase" + place;
+  return (is_dry_run ? "would erase " : "erased ") + all_events_in(receipt)
+         + place + "; searched "
+         + counted(count_at(receipt, "logsSearched"), "log");
+}
+
 void print_receipt(std::ostream& out, const json::value& receipt) {
   auto is_dry_run = is_set(receipt, "dryRun");
   std::vector<table_row> rows{{"KIND", "NAME", "EVENTS", "DELAYED", "NOTE"}};
   std::vector<std::string> receivers;
+  std::vector<std::string> replays;
   for (const auto& log : array_at(receipt, {"logs"})) {
+    replays.append_range(lines_at(log, "deletedReplays"));
     auto note = is_set(log, "protected")   ? "protected: not erased"
                 : is_set(log, "moved")     ? "searched only up to its move"
                 : find_at(log, {"engine"}) ? "in an engine: not searched"
@@ -167,11 +185,7 @@ void print_receipt(std::ostream& out, const json::value& receipt) {
   }
   if (rows.size() > 1)
     out << to_text(rows, /*colors=*/false);
-  out << (is_dry_run ? "would erase " : "erased ") << all_events_in(receipt)
-      << " in the namespace " << text_at(receipt, {"namespace"})
-      << (is_dry_run ? "" : " at " + text_at(receipt, {"time"}))
-      << "; searched " << counted(count_at(receipt, "logsSearched"), "log")
-      << '\n';
+  out << summary_of(receipt) << '\n';
   if (auto id = text_at(receipt, {"id"}); !id.empty())
     out << "receipt: " << tools::printable(id) << '\n';
   if (auto why = text_at(receipt, {"notKept"}); !why.empty())
@@ -190,6 +204,7 @@ void print_receipt(std::ostream& out, const json::value& receipt) {
         << nodes
         << "; the bytes leave the files with the next reclaim, or now with: "
            "eventctl reclaim\n";
+  print_list(out, "deleted Replays", replays);
   print_list(out, "incomplete", lines_at(receipt, "problems"));
   if (is_dry_run)
     return;
@@ -260,7 +275,7 @@ exit_code run_erase(const globals& shared, const erase_options& options) {
     (*selection)["receipt"] = id;
     std::cerr << "if this is interrupted, see how it has ended with: eventctl "
                  "erase --receipt "
-              << id << '\n';
+              << id << " -n " << namespace_in(*path) << '\n';
   }
   return show_receipt(
     shared, post_erase(*server, *path, *selection, options.is_dry_run));

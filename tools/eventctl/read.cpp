@@ -142,6 +142,8 @@ std::shared_ptr<read_options> add_reader(tools::command command,
       tools::refuse_usage(x->is_for_all
                             ? "give either CHANNEL or --all-channels"
                             : "CHANNEL is required");
+    if (x->is_for_all && x->subject.empty() && x->range.filter.empty())
+      tools::refuse_usage("--all-channels needs --subject or --filter");
   });
   command
     .add_option("--from", &x->range.from,

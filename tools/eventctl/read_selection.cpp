@@ -183,7 +183,9 @@ result<bool> print_namespace(tools::event_stream& stream,
   auto names = EVENTD_TRY(logs_in_namespace(stream.client(), space));
   for (const auto& name : names) {
     auto before = printer.printed;
+    auto earlier = std::exchange(printer.account, {});
     auto done = print_selection(stream, {space, name}, range, {}, printer);
+    printer.account.add(earlier);
     if (auto count = printer.printed - before; count > 0)
       std::cerr << count << " event(s) from " << name << '\n';
     if (done)

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/gateway/access/audit_log.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/change.hpp"
@@ -110,6 +111,10 @@ void add_remove(tools::command app, const globals& shared) {
     auto by_name = name_objects(x->words);
     if (by_name == x->words.empty() || by_name != x->files.paths.empty())
       tools::refuse_usage("give either KIND and NAME, or -f FILE");
+    for (const auto& word : x->words)
+      if (runtime::access::find_token_in(word) != word.npos)
+        tools::refuse_usage("this is a token, not its name; 'eventctl get "
+                            "tokens' lists the names");
   });
   command.runs([&shared, x] { return remove_all(shared, *x); });
 }

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,9 @@ struct erase_tally {
   uint64_t in_flight = 0; ///< Erased events that receivers have not settled.
   uint64_t filter_errors = 0;
   std::string filter_error = {}; ///< Of the first one.
+  /// The names in the filter that events have had, and those that they lacked.
+  std::vector<std::string> seen_names = {};
+  std::vector<std::string> missed_names = {};
 
   void add(const erase_tally& more) {
     events += more.events;
@@ -39,6 +43,10 @@ struct erase_tally {
     filter_errors += more.filter_errors;
     if (filter_error.empty())
       filter_error = more.filter_error;
+    for (auto names : {&erase_tally::seen_names, &erase_tally::missed_names})
+      for (const auto& name : more.*names)
+        if (!std::ranges::contains(this->*names, name))
+          (this->*names).push_back(name);
   }
 };
 
@@ -85,6 +93,8 @@ void each_field(auto& f, erase_tally& x) {
   f("inFlight", x.in_flight);
   f("filterErrors", x.filter_errors);
   f("filterError", x.filter_error);
+  f("seen", x.seen_names);
+  f("missed", x.missed_names);
 }
 
 void each_field(auto& f, erased_key& x) {

@@ -105,6 +105,11 @@ private:
   void halt_for_now(child& x, answer_counter& pending);
   void clean_up(child x, std::function<void()> then);
 
+  // source_runner_erase.cpp
+  struct stored_erase;
+  caf::result<inquiry_answer> erase_in_position(const child& x,
+                                                const erase_selection& what);
+
   // source_runner_status.cpp
   uint64_t node_of(const json::object& document) const;
   bool may_run_on(const json::object& document, uint64_t node) const;

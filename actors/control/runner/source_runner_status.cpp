@@ -95,6 +95,9 @@ source_runner::inquire(const std::string& key, const inquiry_request& request) {
     return inquiry_answer{}; // A program sends its events.
   auto uid = uids_.find(key);
   const auto* here = uid == uids_.end() ? nullptr : &sources_.at(uid->second);
+  if (here && !here->order && request.verb == inquiry_verb::erase
+      && request.selection)
+    return erase_in_position(*here, *request.selection);
   if (here && !here->order)
     return to_caf(failure{ec::unreachable,
                           "the source cannot start, and its status says why; "

@@ -78,7 +78,7 @@ public:
         answer.erased = row->erased;
         answer.erased_sizes = applier.erased_sizes_of(*row);
         if (!request.is_for_schedule)
-          answer.erased_keys = erased_keys_of(state, request.channel);
+          add_erased_keys(answer, state, request.channel);
         answer.seal = state.cursor_of(storage::seal_row(request.channel));
         if (!request.is_for_schedule)
           add_holds(answer, state, request.channel);
@@ -143,12 +143,15 @@ public:
   }
 
 private:
-  static std::string erased_keys_of(const storage::shard_state& state,
-                                    channel_id channel) {
-    std::string rows{state.cursor_of(storage::erased_keys_row(channel))};
+  static void add_erased_keys(channel_place& place,
+                              const storage::shard_state& state,
+                              channel_id channel) {
+    constexpr size_t secret_bytes = 16;
+    auto& rows = place.erased_keys;
+    rows = state.cursor_of(storage::erased_keys_row(channel));
+    place.has_unpaged_keys = rows.size() > secret_bytes;
     for (size_t i = 0; !rows.empty() && i < storage::erased_key_pages; ++i)
       rows += state.cursor_of(storage::erased_keys_row(channel, i));
-    return rows;
   }
 
   static void add_holds(channel_place& place, const storage::shard_state& state,

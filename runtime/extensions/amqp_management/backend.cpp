@@ -201,7 +201,11 @@ task<result<void>> backend::remove(std::string_view tag,
   request.name = name;
   auto what = on_kind("delete", kind, space, name);
   EVENTD_CO_TRY(check(tag, what));
-  co_return co_await store(request, what);
+  actors::object_query query{&kind, space, name};
+  EVENTD_CO_ASSIGN(auto found, co_await bus().find_objects(query));
+  auto changes = access::describe_changes(
+    found.objects.empty() ? "" : found.objects[0]->document(), "");
+  co_return co_await store(request, what, changes);
 }
 
 // -- virtual hosts ------------------------------------------------------------

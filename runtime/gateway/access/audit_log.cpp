@@ -79,7 +79,8 @@ std::string audit_line(const std::string& id, const audit_entry& x,
   std::string line;
   cloudevents::json_object_writer out{line};
   auto add = [&](std::string_view name, std::string_view text) {
-    out.string_if_set(name, text.substr(0, audit_text_bytes_max));
+    out.string_if_set(name, text.substr(0, std::min(audit_text_bytes_max,
+                                                    find_token_in(text))));
   };
   add("time", to_rfc3339(now_ms));
   add("id", id);
@@ -106,6 +107,11 @@ std::string audit_line(const std::string& id, const audit_entry& x,
 }
 
 } // namespace
+
+size_t find_token_in(std::string_view text) {
+  // Its header and its claims are JSON objects in base64.
+  return text.contains(".eyJ") ? text.find("eyJ") : text.npos;
+}
 
 struct audit_log::waiting_lines {
   std::mutex mutex;

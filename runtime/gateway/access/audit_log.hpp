@@ -28,6 +28,10 @@ struct audit_entry {
   std::string_view changes = {}; ///< JSON: see `describe_changes`.
 };
 
+/// Returns where a JSON Web Token begins in the text, or `npos`. People mistake
+/// a token for its name.
+size_t find_token_in(std::string_view text);
+
 /// What a handler adds to the line about its request.
 struct change_details {
   std::string note = {};

@@ -20,6 +20,7 @@ constexpr size_t audited_value_bytes_max = 2'048;
 struct audited_field {
   std::string_view what;
   std::string_view field; ///< A path, or an annotation if it has a slash.
+  std::string_view only_kind = {};
 };
 
 constexpr auto audited_fields = std::to_array<audited_field>({
@@ -30,7 +31,11 @@ constexpr auto audited_fields = std::to_array<audited_field>({
   {"retention", "eventd.dev/durability"},
   {"retention", "spec.retentionDuration"},
   {"retention", "spec.channelTemplate.spec.retentionDuration"},
+  {"retention", "spec.arguments", "Queue"},
+  {"retention", "spec.definition", "QueuePolicy"},
+  {"retention", "spec.pattern", "QueuePolicy"},
   {"filter", "eventd.dev/filter"},
+  {"filter", "spec.bindings"},
   {"filter", "spec.filter"},
   {"filter", "spec.filters"},
   {"destination", "eventd.dev/url"},
@@ -40,6 +45,10 @@ constexpr auto audited_fields = std::to_array<audited_field>({
   {"destination", "spec.delivery.deadLetterSink"},
   {"destination", "spec.steps"},
   {"destination", "spec.branches"},
+  {"destination", "spec.externalName"},
+  {"destination", "spec.bootstrapServers", "KafkaSink"},
+  {"destination", "spec.rabbitmqClusterReference", "RabbitmqSink"},
+  {"permission", "metadata.labels", "ClusterRole"}, // They aggregate roles.
   {"permission", "rules"},
   {"permission", "aggregationRule"},
   {"permission", "roleRef"},
@@ -84,19 +93,22 @@ std::string describe_changes(std::string_view before, std::string_view after) {
   if (!old_document || !new_document)
     return "";
   json::array all;
-  for (const auto& [what, field] : audited_fields) {
+  auto kind
+    = actors::string_at(after.empty() ? *old_document : *new_document, "kind");
+  for (const auto& [what, field, only_kind] : audited_fields) {
     auto was = audited_value(*old_document, field);
     auto now = audited_value(*new_document, field);
-    if (was == now)
+    if (was == now || (!only_kind.empty() && only_kind != kind))
       continue;
+    if (what == "destination") {
+      shorten_urls(was);
+      shorten_urls(now);
+    }
     json::object change{{"what", what}, {"field", field}};
-    for (auto [name, value] : {std::pair{"old", &was}, {"new", &now}}) {
-      if (what == "destination")
-        shorten_urls(*value);
-      if (what != "filter"
+    for (auto [name, value] : {std::pair{"old", &was}, {"new", &now}})
+      if (what != "filter" && was != now
           && json::serialize(*value).size() <= audited_value_bytes_max)
         change[name] = *value;
-    }
     all.push_back(std::move(change));
   }
   return all.empty() ? "" : json::serialize(all);

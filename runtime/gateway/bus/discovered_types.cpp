@@ -37,9 +37,18 @@ void discovered_types::note_erased(const std::string& log_key,
     noted_.insert(found->first);
 }
 
+void discovered_types::note_sources(const std::string& log_key,
+                                    const std::set<std::string>& sources) {
+  for (auto type = types_.lower_bound({log_key, ""});
+       type != types_.end() && type->first.first == log_key; ++type)
+    if (sources.contains(type->second.source))
+      noted_.insert(type->first);
+}
+
 task<result<void>> discovered_types::blank_noted(bus& on) {
   namespace json = boost::json;
-  for (const auto& key : std::exchange(noted_, {})) {
+  while (!noted_.empty()) {
+    auto key = *noted_.begin();
     auto object = types_.at(key).object;
     json::object type{
       {"name", "type"}, {"required", true}, {"value", key.second}};
@@ -56,6 +65,7 @@ task<result<void>> discovered_types::blank_noted(bus& on) {
         !done && done.error() != ec::not_found)
       co_return done.error();
     types_.erase(key);
+    noted_.erase(key);
   }
   co_return result<void>{};
 }

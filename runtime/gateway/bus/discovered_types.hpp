@@ -17,6 +17,9 @@ class discovered_types {
 public:
   task<result<void>> load(bus& on, std::string space);
   void note_erased(const std::string& log_key, const event_view& event);
+  /// Notes the types of this log that have one of these sources.
+  void note_sources(const std::string& log_key,
+                    const std::set<std::string>& sources);
   task<result<void>> blank_noted(bus& on);
 
 private:

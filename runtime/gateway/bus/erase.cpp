@@ -88,6 +88,10 @@ public:
                                                  order_.selection));
       sources_ = std::move(sources);
     }
+    // A typo must not look like a namespace without such events.
+    if (logs_.empty() && sources_.empty())
+      co_return failure{ec::not_found, "the namespace '" + order_.namespace_name
+                                         + "' has no channel, Broker or queue"};
     for (auto pass = 0;; ++pass) {
       if (pass == erase_passes_max) {
         problems_.emplace_back("matching events keep arriving; stop their "
@@ -106,12 +110,12 @@ public:
     }
     EVENTD_CO_TRY(check_one_log());
     if (!order_.selection.is_dry_run)
-      if (auto done = co_await remove_telling_replays(bus_, logs_,
-                                                      order_.selection.filter);
+      if (auto done
+          = co_await forget_filter_values(bus_, logs_, types, order_.selection);
           !done)
-        problems_.emplace_back("the filters of Replays are not checked: "
+        problems_.emplace_back("Replays and EventTypes are not checked: "
                                + done.error().detail);
-    if (auto problem = selector.names().problem(); !problem.empty())
+    if (auto problem = names().problem(); !problem.empty())
       problems_.emplace_back(
         actors::readable("the filter has failed: " + problem));
     co_await confirm();
@@ -127,6 +131,16 @@ private:
     for (const auto& log : logs_)
       count += log.refusal ? 0 : log.all_events();
     return count;
+  }
+
+  actors::name_census names() const {
+    actors::name_census all;
+    for (const auto* part : {&logs_, &sources_})
+      for (const auto& log : *part) {
+        all.seen.insert_range(log.tally.seen_names);
+        all.missed.insert_range(log.tally.missed_names);
+      }
+    return all;
   }
 
   /// Objects of several kinds may share one log, and each may protect it.
@@ -158,10 +172,6 @@ private:
     }
     if (by_key.empty() && is_for_one_log())
       co_return actors::no_such_channel(order_.log_key);
-    // A typo must not look like a namespace without such events.
-    if (by_key.empty())
-      co_return failure{ec::not_found, "the namespace '" + order_.namespace_name
-                                         + "' has no channel, Broker or queue"};
     for (auto& [key, log] : by_key)
       logs_.push_back(std::move(log));
     co_return result<void>{};
@@ -169,9 +179,9 @@ private:
 
   /// A request for one log that has done nothing gets a plain error.
   result<void> check_one_log() const {
-    const auto& log = logs_.front();
-    if (!is_for_one_log() || log.all_events() > 0)
+    if (!is_for_one_log() || logs_.front().all_events() > 0)
       return {};
+    const auto& log = logs_.front();
     if (log.problem)
       return *log.problem;
     if (!log.has_own_log())
@@ -245,12 +255,14 @@ private:
       auto known = problems_.size();
       auto item = item_of(log);
       if (is_for_one_log() || log.all_events() > 0 || problems_.size() > known
-          || item.contains("inFlight"))
+          || item.contains("inFlight") || !log.deleted_replays.empty())
         logs.push_back(std::move(item));
     }
     for (const auto& source : sources_) {
       events += source.tally.events;
-      logs.push_back(item_of(source));
+      if (source.problem
+          || source.tally.events + source.tally.filter_errors > 0)
+        logs.push_back(item_of(source));
     }
     boost::json::array nodes;
     for (const auto& [node, outcome] : nodes_) {
@@ -313,6 +325,8 @@ private:
         + ", which " + (errors == 1 ? "stays" : "stay")
         + (caller_.may_read(log.key) ? "; " + log.tally.filter_error : "")));
     }
+    if (const auto& names = log.deleted_replays; !names.empty())
+      item["deletedReplays"] = boost::json::array(names.begin(), names.end());
     if (log.forgotten_keys > 0)
       notes_.emplace_back("a sender's retry of "
                           + events_text(log.forgotten_keys) + " of " + title

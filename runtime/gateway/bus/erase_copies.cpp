@@ -44,14 +44,6 @@ task<> tell_follower(const event_search& search, erased_follower& follower) {
   co_await search.on_searched(0);
 }
 
-/// Whether the status shows that a source has no stored event.
-bool keeps_no_events(const actors::stored_object& source) {
-  auto document = actors::parse_document(source.document());
-  return document
-         && !actors::find_path(*document, "status.eventd.oldestWaiting")
-         && actors::number_at(*document, "status.eventd.failed") == 0;
-}
-
 task<result<actors::inquiry_answer>>
 ask_source(bus& on, actors::object_ptr source,
            actors::inquiry_request request) {
@@ -60,51 +52,79 @@ ask_source(bus& on, actors::object_ptr source,
                           source->name(), request);
   };
   auto answer = co_await find_owner<actors::inquiry_answer>(attempt);
-  // A source that never starts must not make every erase incomplete.
-  if (!answer
-      && (answer.error() == ec::not_found
-          || (answer.error() == ec::unreachable && keeps_no_events(*source)
-              && answer.error().detail.contains("cannot start"))))
+  if (!answer && answer.error() == ec::not_found)
     co_return actors::inquiry_answer{};
   co_return answer;
 }
 
-/// Collects the values with which a filter compares anything but the type.
-void add_values(const cesql::node& part, std::set<std::string>& values) {
-  auto may_be_personal = [](const cesql::node& operand) {
-    return operand.reads_event() && operand.text != "type";
-  };
-  auto compares = std::ranges::any_of(part.operands, may_be_personal);
-  for (const auto& operand : part.operands)
-    if (operand.what != cesql::node::kind::literal)
-      add_values(operand, values);
-    else if (compares && operand.is != cesql::type::boolean)
-      values.insert(operand.is == cesql::type::string ? operand.text
-                                                      : operand.spelling);
+/// Whether it reads anything of an event but the type.
+bool may_be_personal(const cesql::node& part) {
+  return (part.reads_event() && part.text != "type")
+         || std::ranges::any_of(part.operands, may_be_personal);
 }
 
-bool repeats_value(const cesql::node& a, const cesql::node& b) {
-  std::set<std::string> first;
-  std::set<std::string> second;
-  add_values(a, first);
-  add_values(b, second);
-  return std::ranges::any_of(
-    first, [&](const auto& value) { return second.contains(value); });
+/// Collects the values that a filter compares with personal data.
+/// @param is_compared `part` is an operand of such a comparison
+void add_values(const cesql::node& part, bool is_compared,
+                std::set<std::string>& values) {
+  if (part.what != cesql::node::kind::literal) {
+    for (const auto& operand : part.operands)
+      add_values(operand,
+                 part.is == cesql::type::boolean ? may_be_personal(part)
+                                                 : is_compared,
+                 values);
+  } else if (is_compared && part.is != cesql::type::boolean) {
+    values.insert(part.is == cesql::type::string ? part.text : part.spelling);
+    values.insert(part.pieces.begin(), part.pieces.end());
+    values.erase("");
+  }
 }
 
-/// Whether the erase selects every event that the Replay's filter does.
-bool is_narrower(const cesql::node& replay, const cesql::node& erase) {
-  return replay == erase
-         || (replay.applies("AND")
-             && std::ranges::any_of(replay.operands, [&](const auto& operand) {
-                  return is_narrower(operand, erase);
-                }));
+std::set<std::string> values_in(const cesql::node& filter) {
+  std::set<std::string> values;
+  add_values(filter, /*is_compared=*/false, values);
+  return values;
 }
 
-bool has_sent_all(const boost::json::object& replay) {
-  const auto& status = actors::object_at(replay, "status.eventd");
-  return status.contains("lag") && actors::number_at(status, "lag") == 0
-         && actors::number_at(status, "failed") == 0;
+/// Whether `filter` selects no event that `condition` does not. It knows only
+/// the plain cases.
+bool implies(const cesql::node& filter, const cesql::node& condition) {
+  if (condition.applies("AND"))
+    return std::ranges::all_of(condition.operands, [&](const auto& operand) {
+      return implies(filter, operand);
+    });
+  if (filter.applies("AND"))
+    return std::ranges::any_of(filter.operands, [&](const auto& operand) {
+      return implies(operand, condition);
+    });
+  return filter == condition
+         || (condition.applies("EXISTS") && filter.applies("=")
+             && filter.operands[0] == condition.operands[0]);
+}
+
+bool has_sent_all(const boost::json::object& replay,
+                  const actors::object_list& found) {
+  if (!found.statistics)
+    return false;
+  const auto& all = found.statistics->subscriptions;
+  auto own = all.find(std::string{actors::string_at(replay, "metadata.uid")});
+  return own != all.end() && own->second.low >= own->second.end
+         && own->second.failed == 0;
+}
+
+erased_log* log_of_replay(std::span<erased_log> logs,
+                          const boost::json::object& replay) {
+  auto manifest = actors::replay_kind.read_subscription(replay);
+  const auto* kind = manifest
+                       ? actors::kind_of_manifest(manifest->channel.api_version,
+                                                  manifest->channel.kind)
+                       : nullptr;
+  if (!kind)
+    return nullptr;
+  auto key = run_key(*kind, actors::string_at(replay, "metadata.namespace"),
+                     manifest->channel.name);
+  auto log = std::ranges::lower_bound(logs, key, {}, &erased_log::key);
+  return log == logs.end() || log->key != key ? nullptr : &*log;
 }
 
 } // namespace
@@ -160,43 +180,53 @@ erase_in_sources(const event_search& search, std::string space,
           fmt::format("it is about to send {} such event(s) that its origin "
                       "still has; erase again when they are sent",
                       answer->total)};
-      if (own.problem || own.tally.events > 0 || own.tally.filter_errors > 0)
-        all.push_back(std::move(own));
+      all.push_back(std::move(own));
       co_await search.on_searched(0);
     }
   }
   co_return all;
 }
 
-task<result<void>> remove_telling_replays(bus& on, std::span<erased_log> logs,
-                                          std::string filter) {
-  auto erase = cesql::parse(filter);
-  if (!erase)
+task<result<void>> forget_filter_values(bus& on, std::span<erased_log> logs,
+                                        discovered_types& types,
+                                        actors::erase_selection selection) {
+  auto erase = cesql::parse(selection.filter);
+  if (!erase || logs.empty())
     co_return result<void>{}; // It selects by offset.
+  auto values = values_in(*erase);
+  // Retention may have removed the event that an EventType was made from.
+  for (const auto& log : logs)
+    if (!log.refusal)
+      types.note_sources(log.key, values);
+  EVENTD_CO_TRY(co_await types.blank_noted(on));
   std::string space{logs.front().object->namespace_name()};
-  EVENTD_CO_ASSIGN(auto replays, co_await replays_in(on, space));
-  for (const auto& [owner, replay] : replays) {
+  actors::object_query query{&actors::replay_kind, space, ""};
+  query.statistics = true;
+  EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
+  for (const auto& replay : found.objects) {
     auto document = actors::parse_document(replay->document()).value();
     auto own = cesql::parse(actors::string_at(document, "spec.filter"));
-    auto manifest = actors::replay_kind.read_subscription(document);
-    if (!own || !manifest || !repeats_value(*own, *erase))
-      continue;
-    const auto* kind = actors::kind_of_manifest(manifest->channel.api_version,
-                                                manifest->channel.kind);
-    auto key = kind ? run_key(*kind, space, manifest->channel.name) : "";
-    auto log = std::ranges::lower_bound(logs, key, {}, &erased_log::key);
-    if (log == logs.end() || log->key != key || log->refusal)
+    auto* log = log_of_replay(logs, document);
+    if (!own || !log || log->refusal
+        || std::ranges::none_of(values_in(*own), [&](const auto& value) {
+             return values.contains(value);
+           }))
       continue;
     auto removal = creation_of(actors::replay_kind, space, /*manifest=*/"");
     removal.verb = actors::object_verb::remove;
     removal.name = replay->name();
-    result<actors::object_response> done = failure{
-      ec::conflict, "the filter of the Replay '" + removal.name
-                      + "' repeats a value of this erase, but it has other "
-                        "events to send; delete it, or erase again later"};
-    if (is_narrower(*own, *erase) || has_sent_all(document))
+    result<actors::object_response> done
+      = failure{ec::conflict,
+                "the filter of the Replay '" + removal.name
+                  + "' repeats a value of this erase, but it may have other "
+                    "events to send; delete it, or erase again later"};
+    auto has_only_erased = selection.offsets.empty() && log->engine.empty()
+                           && !log->problem && implies(*own, *erase);
+    if (has_only_erased || has_sent_all(document, found))
       done = co_await on.change_object(removal);
-    if (!done && done.error() != ec::not_found && !log->problem)
+    if (done)
+      log->deleted_replays.push_back(removal.name);
+    else if (done.error() != ec::not_found && !log->problem)
       log->problem = done.error();
   }
   co_return result<void>{};

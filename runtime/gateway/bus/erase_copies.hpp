@@ -17,16 +17,18 @@ namespace eventd::runtime {
 /// @param logs all in one namespace
 task<> tell_followers(const event_search& search, std::span<erased_log> logs);
 
-/// Erases the parked and failed events of all sources of a namespace. Returns
-/// the sources that had any, or have a problem.
+/// Erases the parked and failed events of all sources of a namespace, and
+/// returns the outcome for each.
 task<result<std::vector<erased_log>>>
 erase_in_sources(const event_search& search, std::string space,
                  actors::erase_selection selection);
 
-/// Deletes the Replays of these logs whose filter repeats a value of the
-/// erase's. One that still has other events to send stays, as a problem of its
-/// log.
-task<result<void>> remove_telling_replays(bus& on, std::span<erased_log> logs,
-                                          std::string filter);
+/// Takes the values of the erase's filter out of the objects that eventd has
+/// made for these logs. An EventType loses such a source, and a Replay with
+/// such a filter is deleted. One that still has other events to send stays, as
+/// a problem of its log.
+task<result<void>> forget_filter_values(bus& on, std::span<erased_log> logs,
+                                        discovered_types& types,
+                                        actors::erase_selection selection);
 
 } // namespace eventd::runtime

@@ -7,6 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/text/debug_log.hpp"
 #include "actors/kind/core/core.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
@@ -23,11 +24,28 @@ std::string receipt_name(const kept_receipt& which) {
   return "erasure." + which.space + '.' + which.id;
 }
 
+/// Leaves out what may be personal or secret: the filter, what its errors
+/// quote, and the paths of URLs.
+boost::json::object copy_to_keep(boost::json::object receipt) {
+  receipt.erase("filter");
+  if (auto* problems = receipt.if_contains("problems"))
+    for (auto& problem : problems->as_array())
+      if (auto& text = problem.as_string();
+          text.starts_with("the filter has failed"))
+        text.resize(std::min(text.size(), text.find_first_of(":;")));
+  if (auto* logs = receipt.if_contains("logs"))
+    for (auto& log : logs->as_array())
+      if (auto* followers = log.as_object().if_contains("subscriptions"))
+        for (auto& follower : followers->as_array())
+          for (auto& field : follower.as_object())
+            field.value() = without_url_secrets(field.value().as_string());
+  return receipt;
+}
+
 actors::object_request request_for_receipt(actors::object_verb verb,
                                            const kept_receipt& which) {
   namespace json = boost::json;
-  auto receipt = which.receipt;
-  receipt.erase("filter");
+  auto receipt = copy_to_keep(which.receipt);
   for (const auto* list : {"logs", "notReached", "problems"})
     if (json::serialize(receipt).size() > kept_receipt_bytes_max) {
       receipt[list] = json::array{};
@@ -76,13 +94,15 @@ bool is_receipt_id(std::string_view text) {
 
 task<result<void>> begin_receipt(bus& on, kept_receipt which) {
   namespace json = boost::json;
-  json::array problems(1, "the erase is still running, or was interrupted; "
-                          "the same command finishes it");
+  json::array problems(1,
+                       "the erase is still running, or was interrupted, so its "
+                       "counts are unknown; the same command finishes it");
   which.receipt = {{"id", which.id},
                    {"dryRun", false},
                    {"time", to_rfc3339(wall_ms())},
                    {"namespace", which.space},
                    {"complete", false},
+                   {"unfinished", true},
                    {"events", 0},
                    {"delayedEvents", 0},
                    {"logsSearched", 0},

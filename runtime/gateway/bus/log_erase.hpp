@@ -33,8 +33,9 @@ struct erased_log {
   actors::erase_tally tally = {};
   uint64_t delayed_events = 0;
   uint64_t forgotten_keys = 0;
-  bool must_tell_followers = false; ///< After the last pass.
+  bool must_tell_followers = false; ///< After this pass.
   std::vector<erased_follower> followers = {};
+  std::vector<std::string> deleted_replays = {};
   std::optional<failure> problem = {}; ///< The first one.
 
   std::optional<incarnation> epoch = {}; ///< Of the offsets so far.

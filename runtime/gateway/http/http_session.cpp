@@ -154,6 +154,7 @@ task<> http_session::run() {
 void http_session::end_request() {
   is_admitted_ = is_change_ = is_streaming_ = is_dry_run_ = awaits_audit_
     = false;
+  details_.reset();
   caller_->log_out();
   if (when_left_)
     when_client_leaves({});

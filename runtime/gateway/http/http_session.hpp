@@ -258,6 +258,7 @@ private:
   task<> refuse_as_cut_off();
   access::action action_of_request();
   result<void> take_forwarded_for();
+  bool may_serve_openly() const;
   result<void> identify();
   result<void> authorize();
   void check_again();

@@ -101,17 +101,28 @@ result<void> http_session::admit_probe() {
                                 "/livez and /readyz"};
 }
 
+bool http_session::may_serve_openly() const {
+  switch (shared().security) {
+  case cluster_security::open:
+    return true;
+  case cluster_security::was_open:
+    return !needs_cluster();
+  case cluster_security::unknown:
+    return !needs_cluster() && !request().kind && action_.resource != "backups";
+  case cluster_security::secured:
+    return routed_.row->serves_probes;
+  }
+  return false;
+}
+
 result<void> http_session::identify() {
   auto query
     = target().substr(std::min(request().path.size() + 1, target().size()));
   if (auto rest = access::without_token(query))
     routed_.request.query = query_ = std::move(*rest);
   action_ = action_of_request();
-  if (!caller_->is_checked()) {
-    if (shared().may_be_secured && (shared().is_secured || needs_cluster()))
-      return server_shared::openness_unknown();
-    return {};
-  }
+  if (!caller_->is_checked())
+    return may_serve_openly() ? result<void>{} : shared().why_not_open();
   auto known = caller_->identify(access::read_credentials(fields(), query));
   if (known && shared().lacks_roles_for(caller_->who())
       && (request().path != "/metrics" || is_for_service()))

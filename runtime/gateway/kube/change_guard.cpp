@@ -335,19 +335,22 @@ change_if_allowed(http_session& session, actors::object_request change) {
     if (auto given = actors::parse_json(change.body))
       EVENTD_CO_TRY(check_urls(session, *given));
   const auto& kind = *session.request().kind;
-  if (&kind == &actors::secret_kind && actors::has_manifest(change)
-      && change.subresource.empty())
-    co_return co_await change_secret(session, change);
-  if (!session.shared().authority.audit.is_open() || change.dry_run
-      || &kind == &actors::secret_kind)
-    co_return co_await change_checked(session, change);
+  auto writes_secret = &kind == &actors::secret_kind
+                       && actors::has_manifest(change)
+                       && change.subresource.empty();
+  auto carry_out = [&] {
+    return writes_secret ? change_secret(session, change)
+                         : change_checked(session, change);
+  };
+  if (!session.shared().authority.audit.is_open() || change.dry_run)
+    co_return co_await carry_out();
   actors::object_ptr before;
   if (change.verb != actors::object_verb::create) {
     EVENTD_CO_ASSIGN(auto found,
                      co_await find_beside(session, kind, change.name));
     before = found;
   }
-  EVENTD_CO_ASSIGN(auto done, co_await change_checked(session, change));
+  EVENTD_CO_ASSIGN(auto done, co_await carry_out());
   session.describe_change(
     {.changes = access::describe_changes(
        before ? before->document() : "",

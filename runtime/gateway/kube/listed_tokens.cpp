@@ -46,6 +46,16 @@ task<result<size_t>> drop_expired_tokens(bus& on, std::string space,
 
 } // namespace
 
+result<bool> is_token_listed(size_t count, int64_t life_ms) {
+  if (count < listed_tokens_max || life_ms <= unlisted_token_ms_max)
+    return count < listed_tokens_max;
+  return failure{
+    ec::too_many,
+    fmt::format("the namespace has {} Tokens already; delete some, "
+                "or ask for an hour at most",
+                count)};
+}
+
 task<result<std::optional<boost::json::object>>>
 list_token(http_session& session, actors::object_ptr account,
            int64_t expires_ms) {
@@ -58,14 +68,9 @@ list_token(http_session& session, actors::object_ptr account,
   auto now_ms = session.shared().options.wall_ms();
   std::string space{account->namespace_name()};
   EVENTD_CO_ASSIGN(auto count, co_await drop_expired_tokens(on, space, now_ms));
-  if (count >= listed_tokens_max
-      && expires_ms - now_ms <= unlisted_token_ms_max)
+  EVENTD_CO_ASSIGN(auto is_listed, is_token_listed(count, expires_ms - now_ms));
+  if (!is_listed)
     co_return maybe_token{};
-  if (count >= listed_tokens_max)
-    co_return failure{ec::too_many,
-                      fmt::format("the namespace has {} Tokens already; delete "
-                                  "some, or ask for an hour at most",
-                                  count)};
   auto manifest = actors::controlled_by(
     actors::parse_document(account->document()).value());
   auto prefix = account->name().substr(0, name_bytes_max);

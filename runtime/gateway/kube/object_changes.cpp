@@ -14,6 +14,7 @@
 #include "actors/base/object/document.hpp"
 #include "actors/kind/warnings.hpp"
 #include "runtime/base/net/offload.hpp"
+#include "runtime/gateway/access/audited_changes.hpp"
 #include "runtime/gateway/kube/object_answers.hpp"
 #include "runtime/gateway/kube_api/shown.hpp"
 
@@ -91,6 +92,17 @@ std::string quoted(const std::string& text) {
   return out + '"';
 }
 
+/// The request's own line in the audit log names no object.
+void audit_removal(http_session& session, const actors::stored_object& object) {
+  auto what = session.action();
+  what.verb = "delete";
+  what.namespace_name = object.namespace_name();
+  what.name = object.name();
+  session.caller()->note_change(
+    what, 200, "with its collection",
+    access::describe_changes(object.document(), ""));
+}
+
 /// Removes the objects of a collection one by one.
 task<> remove_all(http_session& session, actors::object_request change) {
   auto options = read_options_of(session.request(), {});
@@ -127,8 +139,10 @@ task<> remove_all(http_session& session, actors::object_request change) {
     auto done = co_await session.bus().change_object(change);
     if (!done && done.error() != ec::not_found)
       co_return co_await session.fail(done.error());
-    if (done && !change.dry_run)
+    if (done && !change.dry_run) {
       note_change(session.request(), *done);
+      audit_removal(session, *x);
+    }
     if (done)
       std::ranges::move(done->warnings, std::back_inserter(warnings));
   }

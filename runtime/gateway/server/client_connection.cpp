@@ -267,8 +267,8 @@ task<result<void>> client_connection::try_token(std::string token) {
     co_return shared().not_yet();
   if (shared().is_cut_off())
     co_return failure{ec::shutting_down, shared().why_cut_off()};
-  if (shared().may_be_secured)
-    co_return server_shared::openness_unknown();
+  if (shared().security != cluster_security::open)
+    co_return shared().why_not_open();
   if (!caller_->is_checked())
     co_return result<void>{};
   access::credentials shown;

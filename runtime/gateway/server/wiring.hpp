@@ -64,6 +64,14 @@ inline constexpr size_t abandoned_waits_max = 4'096;
 inline constexpr size_t probe_connections_max = 32;
 inline constexpr size_t probe_connections_per_address_max = 8;
 
+/// What a node without authentication knows about the rest of its cluster.
+enum class cluster_security : uint8_t {
+  unknown,
+  was_open, ///< By the node's own copy, which may be old.
+  open,
+  secured,
+};
+
 /// What the I/O threads of one node share, beyond what their buses share.
 /// Each member is atomic, or is written before the first connection comes.
 struct server_shared : bus_shared {
@@ -137,11 +145,14 @@ struct server_shared : bus_shared {
   std::atomic<bool> is_importing{options.access.has_definitions};
   /// A node without authentication serves a cluster's data only once it knows
   /// that no node has secured that cluster.
-  std::atomic<bool> may_be_secured{false};
-  std::atomic<bool> is_secured{false};
-  static failure openness_unknown() {
+  std::atomic<cluster_security> security{cluster_security::open};
+  failure why_not_open() const {
     return {ec::not_ready,
-            "the node does not know yet whether its cluster is secured"};
+            security == cluster_security::secured
+              ? "the cluster has authentication, but this node would serve its "
+                "data to anybody. Start it with the flags of the other nodes, "
+                "such as --tls, or add --insecure"
+              : "the node does not know yet whether its cluster is secured"};
   }
   /// The definitions have users, so logins are checked even if none is stored.
   std::atomic<bool> expects_users{false};

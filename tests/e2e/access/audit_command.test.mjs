@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { run } from '../commands/command_tools.mjs';
+import { startCluster } from '../support/cluster.mjs';
 import { launch } from '../support/fixture.mjs';
 import { fits, has, until } from '../support/inbox.mjs';
 import { channelRef } from '../support/scene.mjs';
@@ -39,6 +40,10 @@ test('the audit shows what has changed on each node, and names a node that is aw
     assert.ok(lines.some((line) => fits(line, wanted)), JSON.stringify(wanted));
   assert.doesNotMatch(out, /s3cret|jo-private/);
   has(await audit('-o table'), { out: /protect: true -> false/ });
+  await first.http('DELETE', first.pathOf('RoleBinding'));
+  await first.http('DELETE', first.pathOf('Channel', nodes[0].token));
+  const later = await until(audit, { out: /"name":"r".*with its collection.*"old":\[\{.*"ann"[^]*"status":40/ });
+  assert.doesNotMatch(later.out, /eyJ/);
   has(await eventctlAt(nodes[0])('audit --since 2100-01-01T00:00:00Z'), { code: 0, out: '' });
   nodes[2].child.kill('SIGKILL');
   await nodes[2].ended;
@@ -53,7 +58,8 @@ test('one token is revoked, at once and for good, and another stays', async (t) 
   const [old, next] = [await eventctl('create token shop'), await eventctl('create token shop --duration 30d')];
   const statuses = () => Promise.all([old, next].map(async ({ out }) => (await other.as(out.trim()).whoami()).status));
   has(await statuses(), [201, 201]);
-  const [, name] = /delete token (\S+)/.exec(old.err);
+  const [, name] = /delete token (\S+) -n npm/.exec(old.err);
+  has(await eventctl('delete token', old.out.trim()), { code: 2, err: /not its name/ });
   has(await eventctl('get tokens -o table'), { out: new RegExp(`${name} +shop +system:admin`) });
   const manifest = await other.get(`/apis/eventd.dev/v1/namespaces/npm/tokens/${name}`);
   has(await eventctl('delete token', name), { code: 0 });
@@ -74,4 +80,23 @@ test('a node without authentication does not serve a secured cluster', async (t)
   nodes[2].child.kill('SIGKILL');
   await nodes[2].ended;
   await assert.rejects(launch(t, [...flags, '--data-dir', newFolder(t)]), /the cluster has authentication/);
+});
+
+test('an open node stops serving when another one secures its cluster, even without a majority', async (t) => {
+  const { nodes } = await startCluster(t);
+  const secrets = async (node) => (await fetch(`${node.url}/api/v1/secrets?resourceVersion=0`)).status;
+  has(await secrets(nodes[2]), 200);
+  const { spawnargs } = nodes[0].child;
+  const flags = ['--node-id', '--cluster-listen', '--peers', '--shards', '--data-dir']
+    .flatMap((flag) => [flag, spawnargs[spawnargs.lastIndexOf(flag) + 1]]);
+  const kill = async (node) => {
+    node.child.kill('SIGKILL');
+    await node.ended;
+  };
+  await kill(nodes[0]);
+  const secured = await launch(t, [...flags, '--tls']);
+  await until(() => secrets(nodes[2]), 503);
+  for (const node of [secured, nodes[1], nodes[2]])
+    await kill(node);
+  await assert.rejects(nodes[2].start(), /the cluster has authentication/);
 });

@@ -95,3 +95,55 @@ test('--force needs both rights, and the receipt can be fetched by its id in the
   has(await eraser.http('GET', 'receipts/case-1'), { status: 403 });
   has(await run('eventctl -n npm erase --receipt case-1 --kubeconfig', admin.node.file('admin.kubeconfig')), { code: 0, out: /"case-1"/ });
 });
+
+for (const state of ['runs', 'cannot start'])
+  test(`a source that ${state} keeps no erased event, even in a large position`, async (t) => {
+    const directory = newFolder(t);
+    const at = new Scene(t, await launch(t, ['--file-dir', directory]));
+    const { url } = await startApi(t, () => ({ status: 422 }));
+    const source = () => at.get(at.pathOf('FileSource', 'f'));
+    await at.create('FileSource', 'f', { spec: { directory, mode: 'Lines', contentType: 'application/json', sink: { uri: url } } });
+    // The second event is stored as a change of the position.
+    for (const [i, who] of ['x'.repeat(100_000), marker('jo')].entries()) {
+      appendFileSync(`${directory}/log`, `${JSON.stringify({ who })}\n`);
+      await until(source, { status: { eventd: { failed: i + 1 } } });
+    }
+    await until(() => isInFiles(at.node.dir, 'jo'), true);
+    rmSync(`${directory}/log`);
+    const setSink = (sink) => at.patch('FileSource', 'f', { spec: { sink } });
+    if (state === 'cannot start') {
+      await setSink({ uri: null, ref: channelRef('gone') });
+      await until(source, (x) => JSON.stringify(x.status).includes('RefNotFound'));
+    }
+    has(await at.http('POST', 'erase', { filter: 'data.woh = 1' }), { body: { complete: false } });
+    has(await at.http('POST', 'erase', { filter: `data.who = '${marker('jo')}'` }), { body: { complete: true, events: 1 } });
+    has(await run('eventctl reclaim --server', at.node.url), { code: 0 });
+    assert.ok(!await isInFiles(at.node.dir, 'jo'));
+    await setSink({ uri: url, ref: null });
+    await until(() => at.http('GET', 'filesources/f/failed'), { body: { total: 1 } });
+  });
+
+test('a Replay that names the person goes, unless it has other events to send', async (t) => {
+  const at = new Scene(t, await launch(t));
+  const { url } = await startApi(t, ({ text }) => ({ status: text.includes('/shop') ? 500 : 204 }));
+  await at.createChannel();
+  await at.publish([event(0, { subject: 'jo' }), ...[1, 2].map((id) => event(id, { subject: 'al', source: '/shop' }))]);
+  await at.create('Subscription', 's', { spec: { channel: channelRef('c'), subscriber: { uri: `${url}/SECRET` } } }, { start: 'earliest' });
+  const replay = (filter) => at.http('POST', 'subscriptions/s/replays', { from: 'earliest', filter });
+  const replays = () => at.get('/apis/eventd.dev/v1/replays');
+  for (const filter of ['subject = \'jo\'', 'subject LIKE \'jo%\'', 'LOWER(subject) = \'jo\''])
+    has(await replay(filter), { status: 201 });
+  await until(replays, ({ items }) => items.every((x) => x.status?.eventd?.lag === 0));
+  has(await at.http('POST', 'erase', { subject: 'jo', receipt: 'one' }),
+    { body: { complete: true, logs: [{ deletedReplays: { length: 3 }, subscriptions: (all) => all.some((x) => x.subscriber.endsWith('SECRET')) }] } });
+  has(await replay('source = \'/shop\''), { status: 201 });
+  has(await at.http('POST', 'channels/c/erase', { offset: 1, filter: 'source = \'/shop\'' }),
+    { body: { events: 1, problems: [/other events to send/] } });
+  has(await replays(), { items: { length: 1 } });
+  await at.http('POST', 'erase', { filter: 'data.SECRET = 1' });
+  assert.doesNotMatch(JSON.stringify(await at.get('/api/v1/configmaps')), /SECRET/);
+  const read = (...more) => run(`eventctl --server ${at.node.url} -n ${at.namespace} read --all-channels`, ...more);
+  await at.createChannel('last');
+  has(await read('--filter subjct=al'), { code: 6, err: /none of the events has subjct/ });
+  has(await read(), { code: 2, out: '' });
+});

@@ -1,28 +1,18 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <string>
+#include "runtime/gateway/kube/listed_tokens.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "tests/runtime/node/gateway_fixture.hpp"
+namespace eventd::runtime {
 
-using eventd::tests::gateway_fixture;
-
-TEST_CASE_METHOD(gateway_fixture, "a token is listed, but not its text",
-                 "[gateway][access]") {
-  const std::string type = "Content-Type: application/json\r\n";
-  const std::string accounts = "/api/v1/namespaces/default/serviceaccounts";
-  REQUIRE(post(accounts, type,
-               R"({"apiVersion":"v1","kind":"ServiceAccount",)"
-               R"("metadata":{"name":"shop"}})")
-            .status
-          == 201);
-  auto issued = post(accounts + "/shop/token", type, R"({"spec":{}})");
-  INFO(issued.body);
-  REQUIRE(issued.status == 201);
-  auto listed = get("/apis/eventd.dev/v1/namespaces/default/tokens").body;
-  CHECK(listed.contains(R"("serviceAccount":"shop")"));
-  CHECK(issued.body.contains(R"("eyJ)"));
-  CHECK_FALSE(listed.contains(R"("eyJ)"));
+TEST_CASE("in a full namespace, only a short token is issued, and not listed",
+          "[gateway][access]") {
+  constexpr int64_t hour_ms = 3'600'000;
+  CHECK(is_token_listed(999, 24 * hour_ms).value());
+  CHECK_FALSE(is_token_listed(1'000, hour_ms).value());
+  CHECK(is_token_listed(1'000, 2 * hour_ms).error() == ec::too_many);
 }
+
+} // namespace eventd::runtime
