@@ -224,7 +224,9 @@ task<bool> link_acceptor::greet(const connection_ptr& x,
   hello_answer answer;
   uint64_t node = 0;
   auto theirs = decode_hello(bytes);
-  if (theirs) {
+  if (auto trusted = context_.check_account(x->stream->socket()); !trusted) {
+    answer.refusal = trusted.error().detail;
+  } else if (theirs) {
     node = theirs->node;
     auto version = co_await admit(own, *theirs);
     if (x->stream->is_closed())

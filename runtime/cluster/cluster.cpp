@@ -98,6 +98,7 @@ transport_options cluster::options() {
   x.tls_cert = settings_.tls_cert;
   x.tls_key = settings_.tls_key;
   x.tls_ca = settings_.tls_ca;
+  x.checks_accounts = settings_.checks_accounts;
   x.control_version = actors::feature::control_links;
   x.stall_pause_ms = stall_pause_ms();
   x.on.stalled = [this](uint64_t node) { announce_stall(node); };

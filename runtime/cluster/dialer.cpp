@@ -351,6 +351,10 @@ task<bool> dialer::take_answer(connection& x, const hello& own,
   }
   if (!answer->accepted)
     co_return refuse(std::string{refused_us_text} + answer->refusal);
+  if (auto trusted = context_.check_account(x.stream->socket()); !trusted) {
+    x.fail(trouble::refused, trusted.error().detail);
+    co_return false;
+  }
   x.theirs = std::move(*answer->accepted);
   if (x.theirs.node != peer_.node)
     co_return refuse("the node there is " + std::to_string(x.theirs.node));

@@ -13,6 +13,7 @@
 #include <openssl/types.h>
 
 #include "runtime/base/net/clock.hpp"
+#include "runtime/base/net/local_account.hpp"
 #include "runtime/base/net/net.hpp"
 #include "runtime/cluster/transport.hpp"
 #include "runtime/cluster/trouble_log.hpp"
@@ -28,6 +29,22 @@ struct link_context {
               const std::string& line) {
     if (troubles.is_due(kind, address, steady_us() / 1'000))
       options.on.warn(line);
+  }
+
+  /// A peer gets all data, and without TLS only its account vouches for it.
+  /// @pre the peer has sent something, so its socket has an owner
+  result<void> check_account(const tcp_socket& socket) const {
+    if (!options.checks_accounts)
+      return {};
+    boost::system::error_code closed;
+    auto owner = owner_of_client(socket.remote_endpoint(closed),
+                                 socket.local_endpoint(closed));
+    if (owner && is_trusted_account(*owner))
+      return {};
+    return failure{ec::forbidden,
+                   owner ? "without --cluster-tls-cert or --insecure, all nodes "
+                           "must run as the same user or group"
+                         : "the connection was closed, or its user is unknown"};
   }
 
   /// Calls `on.admit` on another thread, because it may wait for the disk.

@@ -40,6 +40,8 @@ struct transport_options {
   uint32_t control_version = UINT32_MAX;
   /// The pause after several connections in a row have opened and then stalled.
   int64_t stall_pause_ms = 0;
+  /// Peers must be on this machine, and run as an account that eventd trusts.
+  bool checks_accounts = false;
 
   /// All but `admit` are called on the transport's thread, and must not block.
   /// None may throw or call `stop`, and none is called after `stop`.

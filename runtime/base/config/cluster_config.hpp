@@ -41,6 +41,7 @@ struct cluster_config : cluster_basics {
   std::string host;        ///< The IP address to bind; may be 0.0.0.0.
   uint16_t port = 0;       ///< The port to bind.
   std::vector<peer> peers; ///< By node, without this one. May be empty.
+  bool checks_accounts = false; ///< See `transport_options`.
 };
 
 /// The same as flags, environment and file say it; empty where they do not.

@@ -385,6 +385,8 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   if (!checked)
     return checked.error();
   x.settings.cluster = std::move(*checked);
+  if (auto& own = x.settings.cluster)
+    own->checks_accounts = own->tls_cert.empty() && !x.settings.insecure;
   return check_actions(std::move(x));
 }
 

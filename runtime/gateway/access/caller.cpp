@@ -11,8 +11,8 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/queues/queues.hpp"
+#include "runtime/base/net/local_account.hpp"
 #include "runtime/gateway/access/certificates.hpp"
-#include "runtime/gateway/access/local_account.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::runtime::access {

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/rbac/user.hpp"
 #include "actors/objects/registry/channel_target.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/base/net/url.hpp"
@@ -234,6 +235,8 @@ result<void> http_session::authorize() {
   }
   if (request().kind == &actors::secret_kind)
     EVENTD_TRY(check_account("read or change a Secret"));
+  if (request().kind == &actors::user_kind) // It has the hash of a password.
+    EVENTD_TRY(check_account("read or change an AmqpUser"));
   // A new node gets all data.
   if (action_.resource == "nodes" && method() == "POST"
       && action_.subresource != "cordon")

@@ -4,13 +4,15 @@
 // No default and no forgotten flag gives a secret to somebody else.
 
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
-import { chmodSync, closeSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { execFile, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, closeSync, cpSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { promisify } from 'node:util';
 
 import { run } from '../commands/command_tools.mjs';
+import { startCluster } from '../support/cluster.mjs';
 import { binDir, freePort, launch, startSink } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { Scene, channelRef, events } from '../support/scene.mjs';
@@ -52,6 +54,7 @@ test('another account of the machine may do all that involves no secret', needsR
       ['GET', `${subscriptions}/signed`, undefined, 200],
       ['GET', at.pathOf('Secret', 'key'), undefined, 200, true],
       ['GET', '/api/v1/secrets', undefined, 200, true],
+      ['GET', '/apis/eventd.dev/v1/amqpusers', undefined, 200, true],
       ['POST', '/v1/backup', undefined, 200, true],
       ['POST', subscriptions, subscription('thief', signed), 201, true],
       ['PATCH', `${subscriptions}/plain`, { metadata: { annotations: signed } }, 200, true],
@@ -67,6 +70,29 @@ test('another account of the machine may do all that involves no secret', needsR
       ['DELETE', '/api/v1/namespaces/npm', undefined, 200, true],
     ])
       has({ flags, method, path, status: await asNobody(at, method, path, body) }, { status: (isSecret && refused) || usual });
+  }
+});
+
+test('another account of the machine cannot join a cluster that has no TLS', needsRoot, async (t) => {
+  const { nodes } = await startCluster(t);
+  const flagOf = (node, flag) => node.child.spawnargs[node.child.spawnargs.lastIndexOf(flag) + 1];
+  const flags = ['--node-id', '--cluster-listen', '--peers', '--shards'].flatMap((flag) => [flag, flagOf(nodes[2], flag)]);
+  await stop(nodes[2]);
+  // The build directory may be closed to that account.
+  const home = newFolder(t);
+  chmodSync(home, 0o777);
+  cpSync(join(binDir, 'eventd'), join(home, 'eventd'), { dereference: true });
+  const stranger = spawn(join(home, 'eventd'), [...flags, '--listen', '127.0.0.1:0', '--data-dir', join(home, 'data')],
+    { uid: nobody, gid: nobody, cwd: '/', stdio: ['ignore', 'ignore', 'pipe'] });
+  const ended = once(stranger, 'exit');
+  let log = '';
+  stranger.stderr.on('data', (text) => log += text);
+  try {
+    await until(() => log, /must run as the same user or group/);
+    has(await new Scene(t, nodes[0]).get('/v1/cluster'), { shards: (all) => all.every((x) => x.health !== 'ok') });
+  } finally {
+    stranger.kill('SIGKILL');
+    await ended;
   }
 });
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/gateway/access/local_account.hpp"
+#include "runtime/base/net/local_account.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-namespace eventd::runtime::access {
+namespace eventd::runtime {
 
 namespace {
 
@@ -86,4 +86,4 @@ bool is_trusted_account(uid_t user) {
            std::span{groups}.first(static_cast<size_t>(count)), ::getegid());
 }
 
-} // namespace eventd::runtime::access
+} // namespace eventd::runtime

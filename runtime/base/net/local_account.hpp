@@ -11,7 +11,7 @@
 
 /// Finds out which account of this machine has opened a loopback connection.
 /// Threads: any. Blocking: for one question to the kernel or the user database.
-namespace eventd::runtime::access {
+namespace eventd::runtime {
 
 /// Returns the owner of the client's socket, as Linux's `sock_diag` reports it.
 /// Returns nothing if that socket is closed, or not on this machine.
@@ -22,4 +22,4 @@ std::optional<uid_t> owner_of_client(const tcp::endpoint& client,
 /// Whether it is root, eventd's user, or a member of eventd's group.
 bool is_trusted_account(uid_t user);
 
-} // namespace eventd::runtime::access
+} // namespace eventd::runtime
