@@ -42,6 +42,13 @@ std::string delivery_in_a_word(const subscription_status& x) {
   return oldest.filter_fails ? "Filter fails" : "OK";
 }
 
+/// Until a subscription has loaded its cursor, zeros would say that it is done.
+void drop_unknown_counts(json::object& own, const subscription_status& report) {
+  if (!report.ready && report.end == log_offset{})
+    for (const auto* name : {"lag", "pending", "retrying", "failed", "skipped"})
+      own.erase(name);
+}
+
 void add_backlog(json::object& own, const subscription_status& report) {
   const auto& x = report.oldest;
   own["pending"] = x.pending;
@@ -250,6 +257,7 @@ void add_figures(json::object& status, const subscription_status& report) {
       {"offset", x.offset.value}, {"code", x.code}, {"reason", x.reason}});
   if (!given_up.empty())
     own["lastGivenUp"] = std::move(given_up);
+  drop_unknown_counts(own, report);
   status["eventd"] = std::move(own);
   explain_pause(status);
 }
@@ -282,6 +290,8 @@ void add_figures(json::object& status,
     add_figures(one, x);
     add_partition(sums, std::move(one["eventd"].get_object()), x.name);
   }
+  for (const auto& x : all)
+    drop_unknown_counts(sums, x);
   if (all.size() > 1 && std::ranges::all_of(all, &subscription_status::ready))
     sums["position"] = position;
   if (!all.empty())

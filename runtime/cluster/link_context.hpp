@@ -42,8 +42,8 @@ struct link_context {
     if (owner && is_trusted_account(*owner))
       return {};
     return failure{ec::forbidden,
-                   owner ? "without --cluster-tls-cert or --insecure, all nodes "
-                           "must run as the same user or group"
+                   owner ? "without --cluster-tls-cert or --insecure, all "
+                           "nodes must run as the same user or group"
                          : "the connection was closed, or its user is unknown"};
   }
 

@@ -71,9 +71,8 @@ struct channel_place {
   bool has_fingerprint_log = false;
   storage::erased_set erased;
   storage::erased_sizes erased_sizes;
-  std::string erased_keys; ///< The rows of `actors::erased_keys`.
-  bool has_unpaged_keys
-    = false; ///< Their first row has keys, as 0.14 wrote it.
+  std::string erased_keys;          ///< The rows of `actors::erased_keys`.
+  bool has_unpaged_keys = false;    ///< They are in one row, as in 0.14.
   std::string seal;                 ///< The row of `actors::seal_gate`.
   std::string holds;                ///< The row of `actors::log_holds`.
   std::vector<std::string> spilled; ///< The rows of `actors::spill_store`.

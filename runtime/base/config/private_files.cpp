@@ -26,6 +26,7 @@ result<void> make_files_private(const std::string& data_dir) {
   auto files = storage::list_directory(data_dir);
   if (!files)
     return {};
+  files->own.insert({"access", "audit", "damaged-1", "index"});
   for (const auto& name : files->own) {
     auto path = fs::path{data_dir} / name;
     auto rights = fs::status(path, problem).permissions();

@@ -70,13 +70,18 @@ bool caller::is_on_this_machine() const {
 }
 
 bool caller::is_stranger() const {
+  return node_.options.config.checks_accounts
+         && (is_other_account() || !is_on_this_machine());
+}
+
+bool caller::is_other_account() const {
   if (!node_.options.config.checks_accounts)
     return false;
   if (!is_stranger_) {
     auto owner = owner_of_client(ends_.first, ends_.second);
     is_stranger_ = !owner || !is_trusted_account(*owner);
   }
-  return *is_stranger_ || !is_on_this_machine();
+  return *is_stranger_;
 }
 
 result<void> caller::check_account(const action& what, std::string_view deed) {

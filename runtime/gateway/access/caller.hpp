@@ -60,6 +60,8 @@ public:
   /// Whether the node has no authentication, and the client is not known to be
   /// root, eventd's user or in its group. A stranger gets no secrets.
   bool is_stranger() const;
+  /// The same, but a proxy counts as the account that runs it.
+  bool is_other_account() const;
 
   /// @param deed what the caller wants to do: "take a backup"
   /// @errors `ec::forbidden` if it `is_stranger`

@@ -7,6 +7,8 @@
 #include <map>
 #include <set>
 
+#include <spdlog/fmt/fmt.h>
+
 #include "actors/base/filter/expression.hpp"
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/messaging/replay.hpp"
@@ -108,8 +110,8 @@ bool has_sent_all(const boost::json::object& replay,
     return false;
   const auto& all = found.statistics->subscriptions;
   auto own = all.find(std::string{actors::string_at(replay, "metadata.uid")});
-  return own != all.end() && own->second.low >= own->second.end
-         && own->second.failed == 0;
+  return own != all.end() && own->second.ready
+         && own->second.low >= own->second.end && own->second.failed == 0;
 }
 
 erased_log* log_of_replay(std::span<erased_log> logs,

@@ -103,7 +103,7 @@ result<void> http_session::admit_probe() {
 }
 
 bool http_session::may_serve_openly() const {
-  switch (shared().security) {
+  switch (shared().security.load()) {
   case cluster_security::open:
     return true;
   case cluster_security::was_open:
@@ -235,7 +235,9 @@ result<void> http_session::authorize() {
   }
   if (request().kind == &actors::secret_kind)
     EVENTD_TRY(check_account("read or change a Secret"));
-  if (request().kind == &actors::user_kind) // It has the hash of a password.
+  // It has the hash of a password. A proxy for AMQP may share the
+  // administrator's address.
+  if (request().kind == &actors::user_kind && caller_->is_other_account())
     EVENTD_TRY(check_account("read or change an AmqpUser"));
   // A new node gets all data.
   if (action_.resource == "nodes" && method() == "POST"

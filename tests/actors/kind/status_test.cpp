@@ -197,6 +197,9 @@ TEST_CASE("live figures are added to what is shown", "[resource][status]") {
   CHECK(number_at(status, "eventd.deadLettered") == 2);
   CHECK(string_at(status, "eventd.lastError") == "503");
   CHECK(find_path(status, "eventd.lastGivenUp")->at(0).at("code") == 400);
+  add_figures(status, subscription_status{}); // It has not loaded its cursor.
+  CHECK_FALSE(find_path(status, "eventd.pending"));
+  CHECK_FALSE(find_path(status, "eventd.failed"));
   channel_status channel;
   channel.end = log_offset{9};
   channel_facts facts;

@@ -96,10 +96,10 @@ async function incomplete(browser, scene) {
   await until(() => scene.object('subscriptions/s'), { body: { status: { eventd: { retrying: 1 } } } });
   const tab = await open(browser, scene, "channels/c?filter=subject = 'jo'");
   await tab.click('Erase subject');
-  await tab.shows(/Channel c10Channel d \(protected.*will be incomplete.*cannot be erased/);
+  await tab.shows(/Channel c10Channel d \(protected.*will be incomplete.*is protected/);
   await isAccessible(tab);
   await tab.click('Erase 1 event');
-  await tab.shows(/The erase is incomplete.*cannot be erased/, `Subscription s: ${uri}`, /Not erased.*backups/);
+  await tab.shows(/The erase is incomplete.*is protected/, `Subscription s: ${uri}`, /Not erased.*backups/);
   await isAccessible(tab);
   const [file] = await Promise.all([tab.page.waitForEvent('download'), tab.click('Download receipt')]);
   has(JSON.parse(readFileSync(await file.path())), { dryRun: false, complete: false, events: 1, filter: /jo/ });
@@ -109,7 +109,7 @@ async function incomplete(browser, scene) {
   tab.refusals.push(/^403 .*\/channels\/d\/erase$/);
   await tab.go(`${scene.namespace}/channels/d?event=0`);
   await tab.click('Erase event');
-  await tab.page.getByRole('alert').getByText('its events cannot be erased').waitFor();
+  await tab.page.getByRole('alert').getByText('is protected').waitFor();
   has(await tab.control('Erase 1 event').count(), 0);
   await tab.close();
 }

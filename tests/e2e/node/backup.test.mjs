@@ -371,10 +371,8 @@ test('only an administrator gets a backup, and tokens and certificates outlast i
   await admin.audited({ user: 'system:admin', verb: 'create', resource: 'backups', status: 200 }, 'changes');
 
   const restoring = ['--restore', file, '--log-level', 'warn'];
-  const open = await launch(t, restoring);
-  await until(() => open.log, /also the Secrets.*--tls/);
+  await assert.rejects(launch(t, restoring), /would serve it to anybody.*--tls/);
   const copy = await launchSecured(t, restoring);
-  assert.doesNotMatch(copy.log, /Secrets/);
   assert.deepEqual(readFileSync(copy.file('ca.crt')), readFileSync(admin.node.file('ca.crt')));
   has([statSync(copy.file('token.key')).mode & 0o077, statSync(copy.file('.')).mode & 0o077], [0, 0]);
   await user.on(copy).publish(events(1));

@@ -52,7 +52,7 @@ test('a GitHubSource follows a rename, and shows what it refuses', async (t) => 
 });
 
 test('an object that loses a selected label is not deleted', async (t) => {
-  const node = await startNode(t);
+  const node = await startNode(t, ['--insecure']); // Otherwise no source gets its Secrets.
   await node.createChannel('in');
   const source = await create(node, 'apiserversources', {
     apiVersion: 'sources.knative.dev/v1',
