@@ -137,9 +137,9 @@ private:
   }
 
   /// Adds those statistics of a subscription that a source has, too.
-  static void add_backlog(json::object& out,
-                          const subscription_status& backlog) {
+  static void add_backlog(json::object& out, subscription_status backlog) {
     json::object all;
+    backlog.ready = true; // Otherwise its counts would be left out.
     add_figures(all, backlog);
     for (const auto* key : {"delivery", "pending", "retrying", "oldestWaiting"})
       if (const auto* value = object_at(all, "eventd").if_contains(key))

@@ -47,7 +47,7 @@ test('a GitHubSource follows a rename, and shows what it refuses', async (t) => 
   assert.equal(await push(8, 'octo/other'), 403);
   assert.equal(await push(7, 'octo/store', 'a'.repeat(1 << 20)), 413);
   await until(async () => (await source.get()).status.eventd,
-    { warnings: 2, lastError: /not of octo\/other/, refusedRequests: { TooLarge: 1 } });
+    { pending: 0, warnings: 2, lastError: /not of octo\/other/, refusedRequests: { TooLarge: 1 } });
   await source.becomes('Ready', 'True');
 });
 
