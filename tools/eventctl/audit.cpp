@@ -51,8 +51,7 @@ result<void> fetch_audit_of(tools::http_client& server, std::string path,
       all.entries.push_back(std::move(entry));
     }
     if (auto why = text_at(page, {"problem"}); !why.empty())
-      all.problems.push_back("the lines of node " + node
-                             + " are missing: " + why);
+      all.problems.push_back("lines of node " + node + " are missing: " + why);
     if (after = text_at(page, {"next"}); after.empty())
       return {};
   }

@@ -3,13 +3,12 @@
 
 #include "runtime/extensions/amqp_management/import_record.hpp"
 
-#include <algorithm>
 #include <filesystem>
 #include <map>
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/kind/core/core.hpp"
+#include "runtime/gateway/bus/system_records.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
@@ -38,16 +37,10 @@ std::string canonical_text(const definitions& given) {
 
 task<result<import_record>> import_record::find(backend& to,
                                                 const definitions& given) {
-  actors::object_query query{&actors::config_map_kind,
-                             std::string{actors::system_namespace}, ""};
-  EVENTD_CO_ASSIGN(auto found, co_await to.bus().find_objects(query));
-  auto& all = found.objects;
-  std::erase_if(
-    all, [](const auto& x) { return !x->name().starts_with(record_prefix); });
-  std::ranges::sort(all, std::greater{},
-                    [](const auto& x) { return x->version; });
+  EVENTD_CO_ASSIGN(auto all,
+                   co_await find_records(to.bus(), std::string{record_prefix}));
   import_record record;
-  // What others have imported before this node's last import may be outdated.
+  // Records that are older than this node's own are outdated, and are skipped.
   std::map<std::string, bool> digests; // And whether its import was partial.
   for (const auto& object : all) {
     auto document = actors::parse_document(object->document()).value();
@@ -83,21 +76,9 @@ task<result<import_record>> import_record::find(backend& to,
 task<result<void>> import_record::store(backend& to) const {
   if (now == own)
     co_return result<void>{};
-  json::object manifest{
-    {"apiVersion", "v1"},
-    {"kind", "ConfigMap"},
-    {"metadata", json::object{{"name", own_record_name(to)}}},
-    {"data", json::object{{"digest", now.digest},
-                          {"partial", now.is_partial ? "true" : "false"}}}};
-  auto request = creation_of(actors::config_map_kind, actors::system_namespace,
-                             json::serialize(manifest));
-  auto done = co_await to.bus().change_object(request);
-  if (!done && done.error() == ec::already_exists) {
-    request.verb = actors::object_verb::replace;
-    request.name = own_record_name(to);
-    done = co_await to.bus().change_object(request);
-  }
-  co_return done ? result<void>{} : done.error();
+  json::object data{{"digest", now.digest},
+                    {"partial", now.is_partial ? "true" : "false"}};
+  co_return co_await put_record(to.bus(), own_record_name(to), data);
 }
 
 } // namespace eventd::runtime::management

@@ -30,8 +30,8 @@ struct import_record {
   /// This node has imported the same ones last, or another node has since.
   bool is_unchanged = false;
   bool has_any = false; ///< Some node has imported some definitions.
-  entry now = {};
-  entry own = {}; ///< What is stored for this node.
+  entry now = {};       ///< Describes the given definitions.
+  entry own = {};       ///< This node's stored record.
 };
 
 } // namespace eventd::runtime::management

@@ -14,6 +14,7 @@
 #include <spdlog/sinks/rotating_file_sink.h>
 #include <spdlog/spdlog.h>
 
+#include "actors/base/object/document.hpp"
 #include "actors/base/text/token.hpp"
 #include "runtime/base/cloudevents/json_writer.hpp"
 #include "runtime/base/config/directories.hpp"
@@ -68,6 +69,14 @@ std::shared_ptr<spdlog::logger> open_audit_file(const std::string& path) {
   made->set_pattern("%v");
   made->flush_on(spdlog::level::info);
   return made;
+}
+
+/// A crash can cut a line, and the next start then continues it. Returns the
+/// whole entry at its end, or nothing.
+std::string_view whole_entry_in(std::string_view line) {
+  while (!line.empty() && !actors::parse_document(line))
+    line.remove_prefix(std::min(line.find(R"({"time":")", 1), line.size()));
+  return line;
 }
 
 std::string new_audit_id() {
@@ -175,11 +184,17 @@ result<std::string> read_audit_page(const std::string& folder,
     if (!fs::is_regular_file(kind))
       return failure{ec::io_error, file + " is not a regular file"};
     std::ifstream in{file};
+    auto may_follow_gap
+      = i == older_audit_files && has_begun && query.since_ms > 0;
     for (std::string line; std::getline(in, line);) {
+      if (std::exchange(may_follow_gap, false) && line > since)
+        page = R"({"problem":"rotation may have deleted the oldest ones"})"
+               "\n";
       if (!has_begun)
         has_begun = line.contains(mark);
-      else if (line >= since && line.ends_with('}'))
-        page.append(line).push_back('\n');
+      else if (line >= since || line.find(R"({"time":")", 1) != line.npos)
+        if (auto entry = whole_entry_in(line); entry >= since)
+          page.append(entry).push_back('\n');
       if (page.size() >= audit_page_bytes)
         return page;
     }

@@ -32,7 +32,7 @@ struct audit_entry {
 /// a token for its name.
 size_t find_token_in(std::string_view text);
 
-/// What a handler adds to the line about its request.
+/// Extra fields for a request's line in the audit log.
 struct change_details {
   std::string note = {};
   std::string changes = {};
@@ -49,7 +49,9 @@ struct audit_query {
 inline constexpr size_t audit_page_bytes = size_t{512} << 10;
 
 /// Returns lines of the audit log in this folder, the oldest first. It leaves
-/// out those that a crash has cut. Blocks. @errors `ec::io_error`
+/// out those that a crash has cut. If rotation may have deleted lines since the
+/// query's start, the first line has only the field `problem`. Blocks.
+/// @errors `ec::io_error`
 result<std::string> read_audit_page(const std::string& folder,
                                     const audit_query& query);
 

@@ -23,7 +23,7 @@ struct erase_order {
   bool is_forced = false;                ///< It passes the protection of logs.
 };
 
-/// What the caller may do, and see in the receipt.
+/// The caller's permissions. They also limit the details in the receipt.
 struct erase_caller {
   std::function<bool(const std::string& log_key)> may_read;
   std::function<bool(const actors::stored_object&)> may_get;

@@ -10,6 +10,7 @@
 #include "actors/base/text/debug_log.hpp"
 #include "actors/kind/core/core.hpp"
 #include "runtime/base/net/clock.hpp"
+#include "runtime/gateway/bus/system_records.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 
@@ -42,8 +43,7 @@ boost::json::object copy_to_keep(boost::json::object receipt) {
   return receipt;
 }
 
-actors::object_request request_for_receipt(actors::object_verb verb,
-                                           const kept_receipt& which) {
+boost::json::object record_of(const kept_receipt& which) {
   namespace json = boost::json;
   auto receipt = copy_to_keep(which.receipt);
   for (const auto* list : {"logs", "notReached", "problems"})
@@ -51,35 +51,7 @@ actors::object_request request_for_receipt(actors::object_verb verb,
       receipt[list] = json::array{};
       receipt["shortened"] = true;
     }
-  json::object manifest{
-    {"apiVersion", "v1"},
-    {"kind", "ConfigMap"},
-    {"metadata", json::object{{"name", receipt_name(which)}}},
-    {"data", json::object{{"user", which.user},
-                          {"receipt", json::serialize(receipt)}}}};
-  auto request = creation_of(
-    actors::config_map_kind, actors::system_namespace,
-    verb == actors::object_verb::remove ? "" : json::serialize(manifest));
-  request.verb = verb;
-  if (verb != actors::object_verb::create)
-    request.name = receipt_name(which);
-  return request;
-}
-
-task<result<void>> drop_oldest_receipts(bus& on, std::string space) {
-  auto prefix = receipt_name({space, ""});
-  actors::object_query query{&actors::config_map_kind,
-                             std::string{actors::system_namespace}, ""};
-  EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
-  auto& all = found.objects;
-  std::erase_if(all,
-                [&](const auto& x) { return !x->name().starts_with(prefix); });
-  std::ranges::sort(all, {}, [](const auto& x) { return x->version; });
-  for (size_t i = 0; i + kept_receipts_max < all.size(); ++i) {
-    kept_receipt old{space, std::string{all[i]->name().substr(prefix.size())}};
-    EVENTD_CO_TRY(co_await end_receipt(on, old));
-  }
-  co_return result<void>{};
+  return {{"user", which.user}, {"receipt", json::serialize(receipt)}};
 }
 
 } // namespace
@@ -110,23 +82,20 @@ task<result<void>> begin_receipt(bus& on, kept_receipt which) {
                    {"nodes", json::array{}},
                    {"problems", problems},
                    {"notReached", json::array{}}};
-  auto request = request_for_receipt(actors::object_verb::create, which);
-  EVENTD_CO_TRY(co_await on.change_object(request));
-  co_return co_await drop_oldest_receipts(on, which.space);
+  auto record = record_of(which);
+  EVENTD_CO_TRY(co_await create_record(on, receipt_name(which), record));
+  auto prefix = receipt_name({which.space, ""});
+  EVENTD_CO_ASSIGN(auto all, co_await find_records(on, prefix));
+  for (auto i = kept_receipts_max; i < all.size(); ++i) {
+    EVENTD_CO_TRY(co_await remove_record(on, std::string{all[i]->name()}));
+  }
+  co_return result<void>{};
 }
 
-task<result<void>> end_receipt(bus& on, kept_receipt which) {
-  using enum actors::object_verb;
-  auto request
-    = request_for_receipt(which.receipt.empty() ? remove : replace, which);
-  auto done = co_await on.change_object(request);
-  if (!done && done.error() == ec::not_found) {
-    if (which.receipt.empty())
-      co_return result<void>{};
-    request = request_for_receipt(create, which);
-    done = co_await on.change_object(request);
-  }
-  co_return done ? result<void>{} : done.error();
+task<result<void>> end_receipt(bus& on, const kept_receipt& which) {
+  return which.receipt.empty()
+           ? remove_record(on, receipt_name(which))
+           : put_record(on, receipt_name(which), record_of(which));
 }
 
 task<result<kept_receipt>> find_receipt(bus& on, kept_receipt which) {

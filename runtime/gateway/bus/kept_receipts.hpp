@@ -19,7 +19,7 @@ inline constexpr size_t kept_receipts_max = 1'000;
 struct kept_receipt {
   std::string space;
   std::string id;
-  std::string user = {}; ///< Who has asked for the erase.
+  std::string user = {}; ///< The user who asked for the erase.
   boost::json::object receipt = {};
 };
 
@@ -30,7 +30,7 @@ bool is_receipt_id(std::string_view text);
 task<result<void>> begin_receipt(bus& on, kept_receipt which);
 
 /// Replaces that receipt. Without a `receipt`, it deletes it.
-task<result<void>> end_receipt(bus& on, kept_receipt which);
+task<result<void>> end_receipt(bus& on, const kept_receipt& which);
 
 /// @errors `ec::not_found`
 task<result<kept_receipt>> find_receipt(bus& on, kept_receipt which);

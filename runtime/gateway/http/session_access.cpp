@@ -235,9 +235,10 @@ result<void> http_session::authorize() {
   }
   if (request().kind == &actors::secret_kind)
     EVENTD_TRY(check_account("read or change a Secret"));
-  // It has the hash of a password. A proxy for AMQP may share the
-  // administrator's address.
-  if (request().kind == &actors::user_kind && caller_->is_other_account())
+  // An AmqpUser has a password hash. A trusted proxy's address may change it,
+  // because the administrator often connects from there too.
+  if (request().kind == &actors::user_kind && is_from_stranger()
+      && caller_->is_other_account())
     EVENTD_TRY(check_account("read or change an AmqpUser"));
   // A new node gets all data.
   if (action_.resource == "nodes" && method() == "POST"

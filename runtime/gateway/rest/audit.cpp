@@ -75,7 +75,10 @@ task<result<std::string>> audit_page_for(http_session& session) {
     page["problem"] = lines.error().detail;
   for (auto rest = lines ? std::string_view{*lines} : std::string_view{};
        !rest.empty();)
-    if (auto entry = actors::parse_document(take_word(rest, '\n')))
+    if (auto entry = actors::parse_document(take_word(rest, '\n'));
+        entry && entry->contains("problem"))
+      page["problem"] = entry->at("problem");
+    else if (entry)
       entries.push_back(std::move(*entry));
   if (lines && lines->size() >= access::audit_page_bytes && !entries.empty())
     page["next"] = actors::string_at(entries.back().get_object(), "id");

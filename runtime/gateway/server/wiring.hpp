@@ -64,7 +64,7 @@ inline constexpr size_t abandoned_waits_max = 4'096;
 inline constexpr size_t probe_connections_max = 32;
 inline constexpr size_t probe_connections_per_address_max = 8;
 
-/// What a node without authentication knows about the rest of its cluster.
+/// Whether the cluster has authentication, as far as an open node knows.
 enum class cluster_security : uint8_t {
   unknown,
   was_open, ///< By the node's own copy, which may be old.

@@ -4,6 +4,8 @@
 // Who has done what on all nodes, and tokens that are revoked one by one.
 
 import assert from 'node:assert/strict';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 
 import { run } from '../commands/command_tools.mjs';
@@ -11,7 +13,7 @@ import { startCluster } from '../support/cluster.mjs';
 import { launch } from '../support/fixture.mjs';
 import { fits, has, until } from '../support/inbox.mjs';
 import { channelRef } from '../support/scene.mjs';
-import { User, bindingOf, named, newFolder, startSecuredCluster } from '../support/secured.mjs';
+import { User, bindingOf, named, newFolder, startSecured, startSecuredCluster } from '../support/secured.mjs';
 
 const eventctlAt = (node) => (...line) => run('eventctl -n npm --kubeconfig', node.file('admin.kubeconfig'), ...line);
 
@@ -99,4 +101,16 @@ test('an open node stops serving when another one secures its cluster, even with
   for (const node of [secured, nodes[1], nodes[2]])
     await kill(node);
   await assert.rejects(nodes[2].start(), /the cluster has authentication/);
+});
+
+test('the audit finds the line after one that a crash has cut, and says if rotation has left a gap', async (t) => {
+  const admin = await startSecured(t, [], 'npm');
+  const file = join(admin.node.dir, 'audit', 'changes.log');
+  const audit = (since) => eventctlAt(admin.node)('audit --since', since);
+  appendFileSync(file, '{"time":"2020-01-01T00:00:00.000Z","id":"cut","us');
+  await admin.createChannel('after-crash');
+  await until(() => audit('1d'), { code: 0, out: /after-crash/ });
+  appendFileSync(file.replace('.log', '.4.log'), `{"time":"${new Date(Date.now() - 3_600_000).toISOString()}","id":"old","namespace":"npm"}\n`);
+  has(await audit('1d'), { code: 6, out: /"old"[^]*after-crash/, err: /rotation/ });
+  has(await audit('10m'), { code: 0, out: /after-crash/ });
 });

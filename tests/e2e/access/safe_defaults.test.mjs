@@ -99,10 +99,12 @@ test('another account of the machine cannot join a cluster that has no TLS', nee
 test('a delivery does not count as the owner of the node', async (t) => {
   const at = new Scene(t, await launch(t));
   await at.createChannel();
-  await at.create('Subscription', 's', { spec: { channel: channelRef('c'), subscriber: { uri: at.url('/v1/backup') }, delivery: { retry: 0 } } },
-    { start: 'earliest' });
   await at.publish(events(1));
-  await until(() => at.get('subscriptions/s/failed'), { items: [{ status: 403 }] });
+  for (const [name, path] of [['backup', '/v1/backup'], ['user', '/apis/eventd.dev/v1/amqpusers']]) {
+    await at.create('Subscription', name, { spec: { channel: channelRef('c'), subscriber: { uri: at.url(path) }, delivery: { retry: 0 } } },
+      { start: 'earliest' });
+    await until(() => at.get(`subscriptions/${name}/failed`), { items: [{ status: 403 }] });
+  }
 });
 
 test('secured data and its backup are served only with authentication, or --insecure', async (t) => {

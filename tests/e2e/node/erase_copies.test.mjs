@@ -147,3 +147,17 @@ test('a Replay that names the person goes, unless it has other events to send', 
   has(await read('--filter subjct=al'), { code: 6, err: /none of the events has subjct/ });
   has(await read(), { code: 2, out: '' });
 });
+
+test('a restore keeps the receipt, and a retry of an erased event stays out', async (t) => {
+  const at = new Scene(t, await launch(t));
+  const backup = `${newFolder(t)}/backup`;
+  const batch = [event(0, { subject: 'jo' }), event(1)];
+  await at.createChannel();
+  await at.publish(batch);
+  has(await at.http('POST', 'erase', { subject: 'jo', receipt: 'one' }), { body: { events: 1 } });
+  has(await run('eventctl backup', backup, '--server', at.node.url), { code: 0 });
+  const copy = new Scene(t, await launch(t, ['--restore', backup]));
+  await copy.publish(batch);
+  has(await copy.get('channels/c/events'), [{ id: '1' }]);
+  has(await copy.get('receipts/one'), { complete: true, events: 1 });
+});
